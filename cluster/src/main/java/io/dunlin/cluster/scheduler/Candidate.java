@@ -2,66 +2,115 @@ package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.EncodedTaskSpec;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.cluster.state.Resources;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A candidate node for task placement, with the task counts and resource reservations accumulated during the current
  * scheduling pass.
  */
 final class Candidate {
-    private final NodeInfo info;
+    private final ClusterState state;
+    private final NodeEntry node;
+    private final NodeCapacity capacity;
+    private final boolean isLost;
+    private final boolean isUnresponsive;
+    private final boolean isAwaited;
     private final Map<String, Integer> byService = new HashMap<>();
     private int tasks;
     private long freeMilliCpus;
     private long freeMemory;
 
-    Candidate(NodeInfo info) {
-        this.info = info;
-        this.freeMilliCpus = info.capacity().resources().milliCpus();
-        this.freeMemory = info.capacity().resources().memoryBytes();
+    private Candidate(ClusterState state, NodeEntry node, NodeCapacity capacity, Observed observed) {
+        this.node = node;
+        this.capacity = capacity;
+        this.state = state;
+        this.isAwaited = observed.awaited().contains(node.id());
+        this.isLost = !isAwaited && observed.lost().contains(node.id());
+        this.isUnresponsive = !isAwaited && observed.unresponsive().contains(node.id());
+        this.freeMilliCpus = capacity.resources().milliCpus();
+        this.freeMemory = capacity.resources().memoryBytes();
+    }
+
+    /** Returns the nodes that have reported their capacity, keyed and ordered by ID, so that plans are repeatable. */
+    static Map<String, Candidate> all(ClusterState state, Observed observed) {
+        var candidates = new LinkedHashMap<String, Candidate>();
+        for (NodeEntry node : state.nodes()) {
+            NodeCapacity capacity = state.capacities().get(node.id());
+            if (capacity != null) {
+                candidates.put(node.id(), new Candidate(state, node, capacity, observed));
+            }
+        }
+        return candidates;
     }
 
     String id() {
-        return info.node().id();
+        return node.id();
     }
 
-    NodeEntry node() {
-        return info.node();
+    int level() {
+        return node.level();
     }
 
+    /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
+    String attribute(String key) {
+        return Constraint.valueOf(state, node, key);
+    }
+
+    /** Returns whether both gossip and the managers consider the node down. A node that is merely slow is not lost. */
     boolean isLost() {
-        return info.isLost();
+        return isLost;
+    }
+
+    /** Returns whether the node fails to acknowledge its task assignments. */
+    boolean isUnresponsive() {
+        return isUnresponsive;
+    }
+
+    /** Returns whether the node has yet to come up after a restart of the whole cluster. */
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /** Returns whether the node is expected back soon. It keeps its tasks, but they serve no requests until then. */
+    boolean isAway() {
+        return isAwaited || capacity.kinds().contains(TaskKinds.RESTARTING);
     }
 
     /** Returns whether this node is being drained, so that its tasks must be rescheduled on other nodes. */
     boolean isDrained() {
-        return info.node().availability() == Availability.DRAIN
-                || info.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.
+        return node.availability() == Availability.DRAIN || isShutDown();
     }
 
-    /** Returns whether the node has announced its shutdown, by reporting neither task kinds nor resources. */
-    private boolean isShutDown() {
-        return info.capacity().kinds().isEmpty() && info.capacity().resources().equals(Resources.NONE);
+    /** Returns whether the node has announced its shutdown, and is not expected back. */
+    boolean isShutDown() {
+        return !isAwaited && TaskKinds.isShutDown(capacity);
     }
 
     boolean lacksRunnerFor(String kind) {
-        return !info.capacity().kinds().contains(kind);
+        return !capacity.kinds().contains(kind);
     }
 
     /** Returns whether the node is up and accepts tasks, provided that it has a runner for them. */
     boolean isAvailable() {
-        return !info.isLost()
-                && !info.isUnresponsive()
-                && !isShutDown()
-                && info.node().availability() == Availability.ACTIVE;
+        return !isLost && !isUnresponsive && !isShutDown() && !isAway() && node.availability() == Availability.ACTIVE;
     }
 
     boolean meetsConstraints(ServiceTasks desired) {
-        return desired.constraints().stream().allMatch(constraint -> constraint.allows(info.node()));
+        return violatedConstraint(desired).isEmpty();
+    }
+
+    private Optional<Constraint> violatedConstraint(ServiceTasks desired) {
+        for (Constraint constraint : desired.constraints()) {
+            if (!constraint.allows(state, node)) {
+                return Optional.of(constraint);
+            }
+        }
+        return Optional.empty();
     }
 
     int tasks() {
@@ -94,42 +143,44 @@ final class Candidate {
     }
 
     /**
-     * Returns whether a task that is already on this node can stay. A lack of capacity does not evict a running task.
+     * Returns why this node is not eligible for a new task, or an empty string if it is eligible. An awaited node is
+     * assumed to come back with the runner and the resources that the task needs.
      */
-    boolean canKeep(ServiceTasks desired) {
-        return !info.isLost()
-                && !isDrained()
-                && info.capacity().kinds().contains(desired.kind())
-                && meetsConstraints(desired);
-    }
-
-    /** Returns why this node is not eligible for a new task of the service, or an empty string if it is eligible. */
-    String rejectionReason(String service, ServiceTasks desired) {
-        if (info.isLost()) {
+    String rejectionReason(Requirements task) {
+        ServiceTasks desired = task.desired();
+        if (isLost) {
             return "lost";
         }
-        if (info.isUnresponsive()) {
+        if (isUnresponsive) {
             return "unresponsive";
         }
-        if (info.node().availability() != Availability.ACTIVE) {
+        if (node.availability() != Availability.ACTIVE) {
             return "not active";
         }
-        for (Constraint constraint : desired.constraints()) {
-            if (!constraint.allows(info.node())) {
-                return "excluded by the constraint " + constraint;
-            }
+        Optional<Constraint> violated = violatedConstraint(desired);
+        if (violated.isPresent()) {
+            return "excluded by the constraint " + violated.get();
         }
         if (isShutDown()) {
             return "down or shutting down";
         }
-        if (!info.capacity().kinds().contains(desired.kind())) {
-            return "unable to run tasks of this kind (" + desired.kind() + ")";
+        if (!isAwaited && isAway()) {
+            return "restarting";
         }
-        if (info.node().level() < ClusterState.SECRETS_LEVEL && EncodedTaskSpec.hasSecrets(desired.run())) {
-            return "on a version that does not support secrets";
+        boolean isCapacityKnown = !TaskKinds.isShutDown(capacity);
+        if (isCapacityKnown && lacksRunnerFor(task.kind())) {
+            return "unable to run tasks of this kind (" + task.kind() + ")";
         }
-        if (desired.maxPerNode() > 0 && tasksOf(service) >= desired.maxPerNode()) {
+        if (node.level() < task.level()) {
+            return task.level() == ClusterState.SECRETS_LEVEL
+                    ? "on a version that does not support secrets"
+                    : "on a version that does not support all settings of this service";
+        }
+        if (desired.maxPerNode() > 0 && tasksOf(task.service()) >= desired.maxPerNode()) {
             return "at the limit of " + desired.maxPerNode() + " tasks per node";
+        }
+        if (!isCapacityKnown) {
+            return "";
         }
         if (isInsufficient(freeMilliCpus, desired.reserved().milliCpus())) {
             return "short of CPU";

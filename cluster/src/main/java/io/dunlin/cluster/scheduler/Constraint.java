@@ -1,7 +1,11 @@
 package io.dunlin.cluster.scheduler;
 
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeEntry;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,8 +18,13 @@ import java.util.regex.Pattern;
  */
 public record Constraint(String key, boolean isEqual, String value) {
     private static final String LABELS = "node.labels.";
+    private static final String ENGINE_LABELS = "engine.labels.";
+    private static final String OS = "node.platform.os";
+    private static final String ARCHITECTURE = "node.platform.arch";
+    private static final Set<String> ATTRIBUTES = Set.of("node.id", "node.hostname", "node.role", OS, ARCHITECTURE);
     private static final Pattern PATTERN = Pattern.compile("\\s*([^\\s=!]+)\\s*(==|!=)\\s*(.*?)\\s*");
-    private static final String KEYS = "expected node.id, node.hostname, node.role or node.labels.NAME";
+    private static final String KEYS =
+            "expected node.id, node.hostname, node.role, node.platform.os, node.platform.arch, node.labels.NAME or engine.labels.NAME";
 
     /**
      * Parses a placement constraint.
@@ -38,10 +47,12 @@ public record Constraint(String key, boolean isEqual, String value) {
      */
     public static String parseKey(String text) {
         String lowerCase = text.toLowerCase(Locale.ROOT);
-        if (lowerCase.startsWith(LABELS) && text.length() > LABELS.length()) {
-            return LABELS + text.substring(LABELS.length());
+        for (String prefix : List.of(LABELS, ENGINE_LABELS)) {
+            if (lowerCase.startsWith(prefix) && text.length() > prefix.length()) {
+                return prefix + text.substring(prefix.length());
+            }
         }
-        if (!lowerCase.equals("node.id") && !lowerCase.equals("node.hostname") && !lowerCase.equals("node.role")) {
+        if (!ATTRIBUTES.contains(lowerCase)) {
             throw new IllegalArgumentException("\"" + text + "\" is not a node attribute: " + KEYS);
         }
         return lowerCase;
@@ -49,21 +60,44 @@ public record Constraint(String key, boolean isEqual, String value) {
 
     /** Returns whether an attribute is known only from the description that nodes report since format level 7. */
     static boolean needsDescription(String key) {
-        return key.startsWith("node.platform.") || key.startsWith("engine.labels.");
+        return key.equals(OS) || key.equals(ARCHITECTURE) || key.startsWith(ENGINE_LABELS);
     }
 
     /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
-    static String valueOf(NodeEntry node, String key) {
+    static String valueOf(ClusterState state, NodeEntry node, String key) {
+        NodeDescription description = state.description(node.id());
         return switch (key) {
             case "node.id" -> node.id();
-            case "node.hostname" -> node.name();
+            case "node.hostname" -> state.nodeNames().hostname(node);
             case "node.role" -> node.role().name();
-            default -> node.labels().getOrDefault(key.substring(LABELS.length()), "");
+            case OS -> description.os();
+            case ARCHITECTURE -> architecture(description.architecture());
+            default ->
+                key.startsWith(LABELS)
+                        ? node.labels().getOrDefault(key.substring(LABELS.length()), "")
+                        : description.engineLabels().getOrDefault(key.substring(ENGINE_LABELS.length()), "");
         };
     }
 
-    public boolean allows(NodeEntry node) {
-        return valueOf(node, key).equalsIgnoreCase(value) == isEqual;
+    /** Returns the kernel's name for an architecture, which Go and image manifests name differently. */
+    private static String architecture(String name) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case "amd64" -> "x86_64";
+            case "arm64" -> "aarch64";
+            default -> name;
+        };
+    }
+
+    /**
+     * Returns whether a node satisfies this constraint. {@code node.hostname} matches the node's name as well as its
+     * host's, because constraints written for release 0.2.0 refer to the former.
+     */
+    public boolean allows(ClusterState state, NodeEntry node) {
+        String expected = key.equals(ARCHITECTURE) ? architecture(value) : value;
+        boolean matches = key.equals("node.hostname")
+                ? state.nodeNames().matchesHostname(node, value)
+                : valueOf(state, node, key).equalsIgnoreCase(expected);
+        return matches == isEqual;
     }
 
     @Override

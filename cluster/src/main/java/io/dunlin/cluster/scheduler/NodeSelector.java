@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeSelector {
     private final String service;
     private final ServiceTasks desired;
+    private final Requirements requirements;
     private final Collection<Candidate> candidates;
 
     /**
@@ -26,40 +28,47 @@ final class NodeSelector {
      */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 
-    NodeSelector(String service, ServiceTasks desired, Collection<Candidate> candidates) {
-        this.service = service;
-        this.desired = desired;
+    NodeSelector(Requirements requirements, Collection<Candidate> candidates) {
+        this.service = requirements.service();
+        this.desired = requirements.desired();
+        this.requirements = requirements;
         this.candidates = candidates;
         for (Candidate candidate : desired.spread().isEmpty() ? List.<Candidate>of() : candidates) {
             var path = new ArrayList<String>();
             var text = new StringBuilder();
             for (String key : desired.spread()) {
-                path.add(text.append(Constraint.valueOf(candidate.node(), key))
-                        .append('\n')
-                        .toString());
+                path.add(text.append(candidate.attribute(key)).append('\n').toString());
             }
             groups.put(candidate, path);
         }
     }
 
     /**
-     * Selects the best node for the next task and adds the task to that node's counts. Returns empty if no node is
-     * eligible.
+     * Returns the best node for the next task; empty if no node is eligible.
+     *
+     * @param filter further restricts the eligible nodes
+     * @param avoided the IDs of the nodes on which the task has failed, most recent first. They are the last resort
      */
-    Optional<Candidate> select() {
+    Optional<Candidate> select(Predicate<Candidate> filter, List<String> avoided) {
         Map<String, Integer> inGroup = new HashMap<>();
         groups.forEach((candidate, path) ->
                 path.forEach(group -> inGroup.merge(group, candidate.tasksOf(service), Integer::sum)));
         @Nullable Candidate best = null;
         for (Candidate each : candidates) {
-            if (each.rejectionReason(service, desired).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
+            if (!filter.test(each) || !each.rejectionReason(requirements).isEmpty()) {
+                continue;
+            }
+            int difference = best == null ? -1 : penalty(each, avoided) - penalty(best, avoided);
+            if (best == null || difference < 0 || difference == 0 && isBetter(each, best, inGroup)) {
                 best = each;
             }
         }
-        if (best != null) {
-            best.add(service, desired);
-        }
         return Optional.ofNullable(best);
+    }
+
+    private static int penalty(Candidate node, List<String> avoided) {
+        int index = avoided.indexOf(node.id());
+        return index < 0 ? 0 : avoided.size() - index;
     }
 
     private boolean isBetter(Candidate one, Candidate other, Map<String, Integer> inGroup) {
@@ -71,7 +80,8 @@ final class NodeSelector {
             }
         }
         int difference = one.tasksOf(service) - other.tasksOf(service);
-        return difference < 0 || difference == 0 && one.tasks() < other.tasks();
+        difference = difference != 0 ? difference : one.tasks() - other.tasks();
+        return difference < 0 || difference == 0 && other.isAwaited() && !one.isAwaited();
     }
 
     private List<String> pathOf(Candidate candidate) {
@@ -81,8 +91,7 @@ final class NodeSelector {
     /** Returns a summary of why nodes are ineligible, with the number of nodes for each reason. */
     String rejectionSummary() {
         Map<String, Long> reasons = candidates.stream()
-                .collect(Collectors.groupingBy(
-                        candidate -> candidate.rejectionReason(service, desired), TreeMap::new, Collectors.counting()));
+                .collect(Collectors.groupingBy(this::rejectionReason, TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()
                 ? "no node has reported that it can run tasks yet"
                 : reasons.entrySet().stream()
@@ -91,13 +100,18 @@ final class NodeSelector {
                         .collect(Collectors.joining(", ", "", remedy()));
     }
 
+    private String rejectionReason(Candidate candidate) {
+        String reason = candidate.rejectionReason(requirements);
+        return reason.isEmpty() && candidate.isAwaited() ? "not up yet" : reason;
+    }
+
     /** Returns advice on adding a runner, if no node that meets the constraints has one and such a node is available. */
     private String remedy() {
         List<Candidate> matching = candidates.stream()
                 .filter(candidate -> candidate.meetsConstraints(desired))
                 .toList();
-        boolean hasNoRunner = matching.stream().allMatch(candidate -> candidate.lacksRunnerFor(desired.kind()))
+        boolean hasNoRunner = matching.stream().allMatch(candidate -> candidate.lacksRunnerFor(requirements.kind()))
                 && matching.stream().anyMatch(Candidate::isAvailable);
-        return hasNoRunner ? "; " + TaskKinds.remedy(desired.kind()) : "";
+        return hasNoRunner ? "; " + TaskKinds.remedy(requirements.kind()) : "";
     }
 }

@@ -29,12 +29,19 @@ final class Progress {
     /** The slots of a replicated service, if scaling down has left gaps in their numbers. */
     static final String SLOTS = "slots";
 
+    /** The slots that an update or a scale-down has emptied. Their next task does not continue their last one. */
+    static final String VACATED = "vacated";
+
     /** Orders slot numbers numerically. The node IDs of a global service's slots all have the same length. */
     static final Comparator<String> SLOT_ORDER =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     private static final String PREFIX = "renewal.progress.";
     private static final String STAMP = PREFIX + "of";
+
+    /** The keys that describe the slots rather than the specification, and therefore outlive it. */
+    private static final Set<String> KEPT = Set.of(STAMP, PREFIX + SLOTS, PREFIX + VACATED);
+
     private static final String CHANGED = "run.changedMillis";
 
     /** Marks a specification that a rollback has restored. It is never rolled back automatically. */
@@ -46,10 +53,10 @@ final class Progress {
 
     /** Forgets the progress of the previous specification, after it has been replaced. */
     static void reset(Map<String, String> settings, long nowMillis, boolean isRollback) {
-        settings.keySet().removeIf(key -> key.startsWith(PREFIX) && !key.equals(PREFIX + SLOTS));
+        settings.keySet().removeIf(key -> key.startsWith(PREFIX) && !KEPT.contains(key));
         settings.put(CHANGED, Long.toString(nowMillis));
         settings.compute(ROLLED_BACK, (_, _) -> isRollback ? "" : null);
-        if (settings.containsKey(PREFIX + SLOTS)) {
+        if (settings.containsKey(STAMP)) {
             settings.put(STAMP, stamp(settings));
         }
     }

@@ -1,34 +1,46 @@
 package io.dunlin.cluster.scheduler;
 
+import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
- * Plans the tasks of one service in two passes. The scheduler first calls {@link #stopObsolete} on all services, and
- * only then calls {@link #startMissing}. This order lets placement account for the tasks that other services keep
- * running.
+ * The slots of one service, and the changes that the current scheduling step makes to them. {@link TaskPlanner} lists
+ * the classes that decide on these changes.
  */
 final class ServicePlan {
-    private final String service;
-    private final ServiceTasks desired;
-    private final Map<String, Candidate> candidates;
-    private final Observed observed;
+    final Round round;
+    final String service;
+    final ServiceTasks desired;
 
-    /** The service's replica slots, keyed by slot number, or by node ID if the service is global. */
-    private final Map<String, Slot> slotsByKey = new TreeMap<>();
+    /** The policy that is in force, which is the rollback policy during a rollback. */
+    final UpdateConfig policy;
+
+    final TaskInspector inspector;
+
+    /** The slots, by {@linkplain Slot#key key}. {@link Scaling} removes those that the service no longer needs. */
+    final SortedMap<String, Slot> slots = new TreeMap<>(Progress.SLOT_ORDER);
+
+    /** A modifiable copy of the service's settings. */
+    final SortedMap<String, String> settings;
+
+    // These sets of slots are stored in the settings; see Progress.
+    final Set<String> finished;
+    final Set<String> succeeded;
+    final Set<String> failed;
+    final Set<String> vacated;
 
     final List<TaskEntry> started = new ArrayList<>();
     final List<String> stopped = new ArrayList<>();
@@ -36,295 +48,277 @@ final class ServicePlan {
     /** The human-readable reason why tasks of the service are pending; empty if none are. */
     String pendingReason = "";
 
-    /** The time until the rolling update can continue, if it is waiting only for its update delay to elapse. */
-    Duration nextStepIn = TaskPlanner.Step.NEVER;
+    private final Map<String, List<TaskEntry>> history = new HashMap<>();
+    private final Map<String, NodeSelector> selectors = new HashMap<>();
+    private Optional<UpdateProgress> progress;
 
-    ServicePlan(
-            String service,
-            ServiceTasks desired,
-            Map<String, Candidate> candidates,
-            Collection<TaskEntry> tasks,
-            Observed observed) {
-        this.service = service;
+    ServicePlan(Round round, ServiceEntry entry, ServiceTasks desired, Collection<TaskEntry> tasks) {
+        this.round = round;
+        this.service = entry.id();
         this.desired = desired;
-        this.candidates = candidates;
-        this.observed = observed;
-        for (TaskEntry task : tasks) {
-            Slot taskSlot = slotsByKey.computeIfAbsent(key(task), _ -> new Slot(task.slot()));
-            if (task.isWanted()) {
-                taskSlot.tasks.add(task);
-            } else {
-                boolean isStopping = !isLost(task) && !isUnacknowledged(task);
-                taskSlot.isStopping |= isStopping;
-                if (isStopping) {
-                    nodeOf(task).ifPresent(node -> node.addStopping(desired));
-                }
-            }
+        this.settings = new TreeMap<>(entry.settings());
+        this.progress = UpdateProgress.read(settings);
+        this.policy = progress.filter(
+                        each -> each.state().isRollback() && !each.state().isCompleted())
+                .flatMap(_ -> desired.rollbackConfig())
+                .orElse(desired.updateConfig());
+        this.inspector = new TaskInspector(round, desired, policy);
+        this.finished = Progress.slots(settings, Progress.FINISHED);
+        this.succeeded = Progress.slots(settings, Progress.SUCCEEDED);
+        this.failed = Progress.slots(settings, Progress.FAILED);
+        this.vacated = Progress.slots(settings, Progress.VACATED);
+        for (TaskEntry task : round.state.history(service)) {
+            history.computeIfAbsent(key(task), _ -> new ArrayList<>()).add(task);
         }
-        slotsByKey.values().forEach(Slot::sort);
-        slotsByKey.values().removeIf(taskSlot -> taskSlot.isEmpty() && !taskSlot.isStopping);
+        tasks.forEach(this::add);
     }
 
     private String key(TaskEntry task) {
         return desired.isGlobal() ? task.node() : Integer.toString(task.slot());
     }
 
-    private boolean isLost(TaskEntry task) {
-        Candidate candidate = candidates.get(task.node());
-        return candidate == null || candidate.isLost();
-    }
-
-    /** Returns whether the task's assignment or stop request has timed out without an acknowledgment from its node. */
-    private boolean isUnacknowledged(TaskEntry task) {
-        return observed.unresponsive().contains(task.node())
-                && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
-    }
-
-    /** Returns whether a task can stay on its node. A completed task is never run again elsewhere. */
-    private boolean isWellPlaced(TaskEntry task) {
-        Candidate candidate = candidates.get(task.node());
-        return task.phase() == TaskPhase.COMPLETE && isCurrent(task)
-                || candidate != null && candidate.canKeep(desired) && !isUnacknowledged(task);
-    }
-
-    /**
-     * Returns the replica slot's current task, if any. A task is current if it is up to date and can stay on its node.
-     */
-    private Optional<TaskEntry> current(Slot taskSlot) {
-        return taskSlot.tasks.stream()
-                .filter(this::isCurrent)
-                .filter(this::isWellPlaced)
-                .findFirst();
-    }
-
-    private boolean isCurrent(TaskEntry task) {
-        return task.run().equals(desired.run());
-    }
-
-    // ------------------------------------------------------------------ existing tasks
-
-    /**
-     * Stops surplus tasks, and tasks that have a running replacement. Each remaining task is then added to its node's
-     * task count.
-     */
-    void stopObsolete() {
-        for (Slot taskSlot : slotsByKey.values()) {
-            Optional<TaskEntry> kept = current(taskSlot);
-            boolean isReplaced = kept.filter(TaskEntry::isRunning).isPresent();
-            stopAll(
-                    taskSlot,
-                    task -> !task.equals(kept.orElse(null))
-                            && (isReplaced
-                                    || kept.isPresent() && isCurrent(task) && isWellPlaced(task)
-                                    || isIneligible(task)));
-        }
-        for (Slot taskSlot : slotsByKey.values()) {
-            taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.add(service, desired)));
-        }
-        if (!desired.isGlobal()) {
-            stopSurplus();
-        }
-    }
-
-    /**
-     * Returns whether a global service's task must stop without a replacement, because its node is no longer eligible.
-     * A task on a lost node is kept, because it may still be running.
-     */
-    private boolean isIneligible(TaskEntry task) {
-        return desired.isGlobal() && !isLost(task) && !isWellPlaced(task);
-    }
-
-    private interface TaskFilter {
-        boolean matches(TaskEntry task);
-    }
-
-    private void stopAll(Slot taskSlot, TaskFilter filter) {
-        for (TaskEntry task : List.copyOf(taskSlot.tasks)) {
-            if (filter.matches(task)) {
-                taskSlot.tasks.remove(task);
-                taskSlot.isStopping |= !isLost(task);
-                stopped.add(task.id());
-            }
-        }
-    }
-
-    private Optional<Candidate> nodeOf(TaskEntry task) {
-        return Optional.ofNullable(candidates.get(task.node()));
-    }
-
-    private void stopSurplus() {
-        List<Slot> taken = new ArrayList<>(slotsByKey.values().stream()
-                .filter(taskSlot -> !taskSlot.isEmpty())
-                .toList());
-        while (taken.size() > desired.replicas()) {
-            Slot least = taken.stream()
-                    .max(Comparator.comparingInt((Slot taskSlot) -> isLost(taskSlot.tasks.getFirst()) ? 1 : 0)
-                            .thenComparingInt(taskSlot -> tasksOnSameNode(taskSlot, true))
-                            .thenComparingInt(taskSlot -> tasksOnSameNode(taskSlot, false))
-                            .thenComparingInt(taskSlot -> taskSlot.number))
-                    .orElseThrow();
-            taken.remove(least);
-            least.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.remove(service, desired)));
-            stopAll(least, _ -> true);
-        }
-    }
-
-    private int tasksOnSameNode(Slot taskSlot, boolean isOfService) {
-        return nodeOf(taskSlot.tasks.getFirst())
-                .map(node -> isOfService ? node.tasksOf(service) : node.tasks())
-                .orElse(0);
-    }
-
-    // ------------------------------------------------------------------ new tasks
-
-    /** Returns whether any task of the service still has an outdated specification. */
-    boolean isUpdating() {
-        return tasks().anyMatch(task -> !isCurrent(task));
-    }
-
-    /** Returns whether a task with the current specification has failed. */
-    boolean isFailing() {
-        return tasks().anyMatch(task -> isCurrent(task) && task.phase() == TaskPhase.FAILED);
-    }
-
-    private Stream<TaskEntry> tasks() {
-        return slotsByKey.values().stream().flatMap(taskSlot -> taskSlot.tasks.stream());
-    }
-
-    /** Starts missing tasks, and advances the rolling update of outdated tasks. */
-    void startMissing(Supplier<String> ids) {
-        var selector = new NodeSelector(service, desired, candidates.values());
-        replaceMisplaced(selector, ids);
-        if (desired.isGlobal()) {
-            completeNodes(ids);
+    private void add(TaskEntry task) {
+        Slot slot = slot(key(task));
+        if (task.isWanted()) {
+            slot.tasks.add(task);
+            count(task, true);
+        } else if (inspector.isReachable(task)) {
+            slot.past.addFirst(task);
+            slot.isStopping = true;
+            inspector.node(task).ifPresent(node -> node.addStopping(desired));
         } else {
-            completeSlots(selector, ids);
-        }
-        rollingUpdate(selector, ids);
-    }
-
-    private void completeNodes(Supplier<String> ids) {
-        for (Candidate candidate : candidates.values()) {
-            if (!slotsByKey.containsKey(candidate.id())
-                    && candidate.rejectionReason(service, desired).isEmpty()) {
-                candidate.add(service, desired);
-                start(0, candidate, ids);
-            }
+            // The task may have been unreachable for a long time, while later tasks of the slot have ended.
+            boolean isLast = slot.past.isEmpty() || slot.past.getFirst().sinceMillis() < task.sinceMillis();
+            slot.past.add(isLast && !slot.isStopping ? 0 : slot.past.size(), task);
         }
     }
 
-    private void completeSlots(NodeSelector selector, Supplier<String> ids) {
-        Set<Integer> slots = new HashSet<>();
-        slotsByKey.values().forEach(taskSlot -> slots.add(taskSlot.number));
-        int missing = desired.replicas() - slotsByKey.size();
-        for (int slot = 1; missing > 0; slot++) {
-            if (slots.contains(slot)) {
-                continue;
-            }
-            Optional<Candidate> node = selector.select();
-            if (node.isEmpty()) {
-                pendingReason = missing + " of " + desired.replicas() + " tasks have no suitable node: "
-                        + selector.rejectionSummary();
-                return;
-            }
-            start(slot, node.get(), ids);
-            missing--;
-        }
+    /** Returns a slot, and adds it if it does not exist. */
+    Slot slot(String key) {
+        return slots.computeIfAbsent(key, _ -> {
+            var slot = new Slot(key, desired.isGlobal() ? 0 : Integer.parseInt(key));
+            slot.past.addAll(history.getOrDefault(key, List.of()));
+            return slot;
+        });
     }
 
-    private void start(int slot, Candidate node, Supplier<String> ids) {
-        started.add(TaskEntry.of(ids.get(), service, slot, node.id(), desired.run()));
+    // ------------------------------------------------------------------ the update
+
+    Optional<UpdateProgress> progress() {
+        return progress;
+    }
+
+    void setProgress(UpdateProgress other) {
+        progress = Optional.of(other);
+        other.writeTo(settings);
+    }
+
+    /** Returns whether an update or a rollback has begun and has not completed. It may be paused. */
+    boolean isUpdating() {
+        return progress.filter(each -> !each.state().isCompleted()).isPresent();
+    }
+
+    boolean isPaused() {
+        return progress.filter(each -> each.state().isPaused()).isPresent();
+    }
+
+    /** Returns whether a task must have stopped before its replacement starts. */
+    boolean isStopFirst() {
+        return desired.isJob() || !policy.isStartFirst();
+    }
+
+    List<TaskEntry> current(Slot slot) {
+        return slot.tasks.stream().filter(inspector::isCurrent).toList();
+    }
+
+    List<TaskEntry> outdated(Slot slot) {
+        return slot.tasks.stream().filter(task -> !inspector.isCurrent(task)).toList();
+    }
+
+    /** Returns whether any other slot has a task that matches. */
+    boolean hasOther(Slot slot, Predicate<TaskEntry> filter) {
+        return slots.values().stream()
+                .anyMatch(other -> !other.equals(slot) && other.tasks.stream().anyMatch(filter));
     }
 
     /**
-     * Reschedules the tasks on nodes that are lost, drained or no longer eligible. Each old task keeps running until
-     * its replacement is running.
+     * Returns whether the service stays healthy without a slot's task, or has chosen not to: its parallelism covers all
+     * of its slots, as it does with a single replica.
      */
-    private void replaceMisplaced(NodeSelector selector, Supplier<String> ids) {
-        for (Slot taskSlot : slotsByKey.values()) {
-            if (desired.isGlobal()
-                    || taskSlot.isEmpty()
-                    || taskSlot.tasks.stream().anyMatch(this::isWellPlaced)) {
-                continue;
-            }
-            Optional<Candidate> node = selector.select();
-            if (node.isPresent()) {
-                start(taskSlot.number, node.get(), ids);
-            } else {
-                pendingReason = "task " + taskSlot.number
-                        + " cannot be rescheduled, because no other node is suitable: " + selector.rejectionSummary();
-                stopAll(taskSlot, this::isOnDrainedNode);
-            }
-        }
+    boolean canSpare(Slot slot) {
+        return isAllAtOnce()
+                || hasOther(
+                        slot,
+                        task -> !inspector.isOnDrainedNode(task) && (isTwin(task, slot) || inspector.isSteady(task)));
     }
 
-    private boolean isOnDrainedNode(TaskEntry task) {
-        return nodeOf(task).filter(Candidate::isDrained).isPresent() && !isLost(task);
+    /** Returns whether a task is as good as a slot's outdated one, however briefly the leader has watched it. */
+    private boolean isTwin(TaskEntry task, Slot slot) {
+        return inspector.isServing(task)
+                && round.observed(task).failures() == 0
+                && outdated(slot).stream().anyMatch(own -> own.run().equals(task.run()));
     }
 
-    private void rollingUpdate(NodeSelector selector, Supplier<String> ids) {
-        List<Slot> outdated = slotsByKey.values().stream()
-                .filter(taskSlot -> !taskSlot.isEmpty()
-                        && current(taskSlot).isEmpty()
-                        && taskSlot.tasks.stream().anyMatch(this::isWellPlaced))
-                .toList();
-        if (outdated.isEmpty()) {
+    boolean isAllAtOnce() {
+        return desired.isJob()
+                || policy.parallelism() == 0
+                || slots.values().stream()
+                                .filter(this::isLive)
+                                .limit(policy.parallelism() + 1L)
+                                .count()
+                        <= policy.parallelism();
+    }
+
+    /** Returns whether a slot has a task that may serve requests, or will get one. */
+    private boolean isLive(Slot slot) {
+        boolean hasTask = slot.tasks.stream()
+                .anyMatch(task ->
+                        inspector.isReachable(task) && !(inspector.isCurrent(task) && TaskInspector.isFinished(task)));
+        return hasTask || !finished.contains(slot.key) && (!desired.isGlobal() || slot.isEmpty());
+    }
+
+    // ------------------------------------------------------------------ changes
+
+    /** Adds a task to the counts of its node, or removes it. A finished task occupies no capacity. */
+    void count(TaskEntry task, boolean isAdded) {
+        Candidate node = round.candidates.get(task.node());
+        if (node == null || TaskInspector.isFinished(task)) {
             return;
         }
-        int parallelism = desired.updateConfig().parallelism();
-        long busy = started.size()
-                + slotsByKey.values().stream().filter(this::isBeingUpdated).count();
-        long free = parallelism == 0 ? outdated.size() : parallelism - busy;
-        for (Slot taskSlot : outdated) {
-            if (free <= 0) {
-                return;
+        if (isAdded) {
+            node.add(service, desired);
+        } else {
+            node.remove(service, desired);
+        }
+    }
+
+    void stop(Slot slot, Predicate<TaskEntry> filter) {
+        for (TaskEntry task : slot.tasks.stream().filter(filter).toList()) {
+            slot.tasks.remove(task);
+            slot.past.addFirst(task);
+            slot.isStopping |= inspector.isReachable(task);
+            count(task, false);
+            stopped.add(task.id());
+        }
+    }
+
+    /** Returns the best node that is up for a new task in a slot; empty if there is none. */
+    Optional<Candidate> select(Slot slot, String run) {
+        return select(slot, run, node -> !node.isAwaited());
+    }
+
+    Optional<Candidate> select(Slot slot, String run, Predicate<Candidate> filter) {
+        return desired.isGlobal()
+                ? Optional.ofNullable(round.candidates.get(slot.key))
+                        .filter(filter)
+                        .filter(node -> node.rejectionReason(requirements(run)).isEmpty())
+                : selector(run).select(filter, failedNodes(slot, run));
+    }
+
+    /** Returns why no node is suitable for a new task in a slot. */
+    String rejectionSummary(Slot slot, String run) {
+        Candidate own = desired.isGlobal() ? round.candidates.get(slot.key) : null;
+        return (own == null ? selector(run) : new NodeSelector(requirements(run), List.of(own))).rejectionSummary();
+    }
+
+    Requirements requirements(String run) {
+        return Requirements.of(service, desired, run, inspector.kind(run));
+    }
+
+    private NodeSelector selector(String run) {
+        return selectors.computeIfAbsent(run, _ -> new NodeSelector(requirements(run), round.candidates.values()));
+    }
+
+    /** Returns the nodes on which a slot's latest tasks kept failing with a specification, most recent first. */
+    List<String> failedNodes(Slot slot, String run) {
+        return slot.past.stream()
+                .takeWhile(task -> task.run().equals(run) && task.details().failures() >= TaskInspector.CRASH_LOOP)
+                .map(TaskEntry::node)
+                .toList();
+    }
+
+    /** Starts a task. If the step is full, the task only occupies its slot and node, and the next step starts it. */
+    void start(Slot slot, String run, Candidate node) {
+        TaskEntry task = TaskEntry.of(round.ids.get(), service, slot.number, node.id(), run)
+                .attempts(round.state.isExtended() ? attemptsUsed(slot, run) : 0);
+        slot.tasks.add(task);
+        node.add(service, desired);
+        if (round.admit(run)) {
+            started.add(task);
+            vacated.remove(slot.key);
+            if (inspector.isCurrent(task) && inspector.isRunOnce(task)) {
+                finished.add(slot.key);
             }
-            boolean isStartFirst = desired.updateConfig().isStartFirst();
-            if (!isStartFirst) { // Stopping the old tasks first frees their resources.
-                taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.remove(service, desired)));
-            }
-            Optional<Candidate> node = desired.isGlobal() ? sameNode(taskSlot) : selector.select();
-            if (node.isEmpty()) {
-                pendingReason = "task " + taskSlot.number
-                        + " cannot be updated, because no node is suitable for its replacement: "
-                        + selector.rejectionSummary();
-                if (!isStartFirst) {
-                    taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(there -> there.add(service, desired)));
+        }
+    }
+
+    /** Returns the restart attempts that a new task takes over from the task that it replaces. */
+    private int attemptsUsed(Slot slot, String run) {
+        Optional<TaskEntry> replaced = slot.tasks.reversed().stream()
+                .filter(task -> task.run().equals(run))
+                .max((one, other) -> Integer.compare(one.attempts(), other.attempts()))
+                .or(() -> slot.last().filter(task -> task.run().equals(run) && !vacated.contains(slot.key)));
+        if (replaced.isEmpty()) {
+            return 0;
+        }
+        TaskEntry task = replaced.get();
+        Duration window = round.traits(run).restartWindow();
+        if (window.isZero()) {
+            return Math.clamp((long) task.attempts() + task.details().failures(), 0, Integer.MAX_VALUE);
+        }
+        Observed.Task seen = round.observed(task);
+        int inherited = seen.age().compareTo(window) < 0 ? task.attempts() : 0;
+        return inherited + (seen.sinceFailure().compareTo(window) < 0 ? seen.failures() : 0);
+    }
+
+    // ------------------------------------------------------------------ finished slots
+
+    /**
+     * Updates the record of the slots that get no further task. The record outlives the tasks, which disappear when
+     * their node is drained, shut down or removed.
+     */
+    void recordFinished() {
+        for (Slot slot : slots.values()) {
+            for (TaskEntry task : current(slot)) {
+                if (TaskInspector.isFinished(task) || inspector.isRunOnce(task)) {
+                    finished.add(slot.key);
                 }
-                continue; // Try the next replica slot, whose node may have capacity.
+                if (TaskInspector.hasSucceeded(task)) {
+                    succeeded.add(slot.key);
+                }
             }
-            free--;
-            if (isStartFirst) {
-                start(taskSlot.number, node.get(), ids);
-            } else {
-                stopAll(taskSlot, _ -> true);
+        }
+        for (String key : List.copyOf(finished)) {
+            Slot slot = slot(key);
+            if (current(slot).isEmpty() && slot.last().filter(this::hasNeverRun).isPresent()) {
+                finished.remove(key);
             }
         }
     }
 
-    private Optional<Candidate> sameNode(Slot taskSlot) {
-        return nodeOf(taskSlot.tasks.getFirst())
-                .filter(node -> node.rejectionReason(service, desired).isEmpty());
+    /** Returns whether a task was stopped before its node was allowed to launch it. Older nodes do not ask. */
+    private boolean hasNeverRun(TaskEntry task) {
+        return round.state.isExtended()
+                && inspector.isCurrent(task)
+                && task.phase() == io.dunlin.cluster.state.TaskPhase.ASSIGNED
+                && inspector
+                        .node(task)
+                        .filter(node -> node.level() >= ClusterState.EXTENDED_LEVEL)
+                        .isPresent();
     }
 
-    /** Returns whether a replica slot is still being updated, and therefore counts against the update parallelism. */
-    private boolean isBeingUpdated(Slot taskSlot) {
-        if (taskSlot.isEmpty()) {
-            return taskSlot.isStopping;
+    /** Returns the service's settings with the progress of this step. */
+    SortedMap<String, String> updatedSettings() {
+        if (desired.isGlobal()) {
+            List.of(finished, succeeded, vacated)
+                    .forEach(keys -> keys.removeIf(key -> !round.candidates.containsKey(key)));
         }
-        Optional<TaskEntry> current = current(taskSlot);
-        if (current.isEmpty()) {
-            return false;
+        Progress.putSlots(settings, Progress.FINISHED, finished);
+        Progress.putSlots(settings, Progress.SUCCEEDED, succeeded);
+        Progress.putSlots(settings, Progress.FAILED, failed);
+        if (round.state.isExtended()) { // Without a task history, an empty slot has nothing to continue.
+            Progress.putSlots(settings, Progress.VACATED, vacated);
         }
-        if (!current.get().isRunning()) {
-            return true;
-        }
-        Duration left = desired.updateConfig()
-                .delay()
-                .minus(observed.running().getOrDefault(current.get().id(), Duration.ZERO));
-        if (left.isPositive()) {
-            nextStepIn = Collections.min(List.of(nextStepIn, left, ServiceTasks.MAX_UPDATE_DELAY));
-        }
-        return left.isPositive();
+        return settings;
     }
 }

@@ -292,26 +292,4 @@ public record ServiceTasks(
             progress.writeTo(settings);
         }
     }
-
-    /**
-     * Returns a service's settings after an automatic rollback.
-     *
-     * @param failing the task specification that failed. If the service has since been updated to another
-     *     specification, its settings are returned unchanged
-     */
-    public static SortedMap<String, String> rollBackAutomatically(
-            SortedMap<String, String> settings, String failing, long nowMillis) {
-        if (!failing.equals(settings.get(ServiceEntry.RUN)) || Progress.isRolledBack(settings)) {
-            return settings;
-        }
-        return rollBack(settings, nowMillis);
-    }
-
-    /** Returns whether a failure of the current specification triggers an automatic rollback. */
-    static boolean shouldRollBack(Map<String, String> settings, boolean isUpdating, long nowMillis) {
-        return (isUpdating || nowMillis - Progress.changedMillis(settings) < 60_000)
-                && StoredPolicies.update(settings).isRollbackOnFailure()
-                && !Progress.isRolledBack(settings)
-                && settings.containsKey(ServiceEntry.PREVIOUS_RUN);
-    }
 }

@@ -1,12 +1,11 @@
 package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.NodeCapacity;
-import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -40,15 +39,10 @@ public record TaskCounts(int desired, int completed) {
         tasks.stream()
                 .filter(task -> task.isWanted() && !down.contains(task.node()))
                 .forEach(task -> nodes.add(task.node()));
-        for (NodeEntry node : state.nodes()) {
-            NodeCapacity capacity = state.capacities().get(node.id());
-            if (capacity != null
-                    && new Candidate(new NodeInfo(node, down.contains(node.id()), false, capacity))
-                            .rejectionReason(service.id(), desired)
-                            .isEmpty()) {
-                nodes.add(node.id());
-            }
-        }
+        var requirements = Requirements.of(service.id(), desired, desired.run(), desired.kind());
+        Candidate.all(state, new Observed(down, Set.of(), Set.of(), Map.of())).values().stream()
+                .filter(node -> node.rejectionReason(requirements).isEmpty())
+                .forEach(node -> nodes.add(node.id()));
         return new TaskCounts(nodes.size(), succeeded.size());
     }
 }

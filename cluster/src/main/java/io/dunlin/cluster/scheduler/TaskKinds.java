@@ -1,11 +1,19 @@
 package io.dunlin.cluster.scheduler;
 
-/** Provides hints for error messages. Each hint explains how to enable a task kind on a node. */
+import io.dunlin.cluster.state.NodeCapacity;
+import io.dunlin.cluster.state.Resources;
+
+/** Interprets the task kinds that nodes report, and explains how to enable a kind on a node. */
 public final class TaskKinds {
     /** The pseudo kind that a node reports before it restarts without stopping its tasks. */
     public static final String RESTARTING = "(restarting)";
 
     private TaskKinds() {}
+
+    /** Returns whether a node has announced its shutdown, by reporting neither task kinds nor resources. */
+    public static boolean isShutDown(NodeCapacity capacity) {
+        return capacity.kinds().isEmpty() && capacity.resources().equals(Resources.NONE);
+    }
 
     /** Returns instructions for enabling the given kind of task on a node that has no runner for it. */
     public static String remedy(String kind) {

@@ -2,8 +2,7 @@ package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command.PlanTasks;
-import io.dunlin.cluster.state.NodeCapacity;
-import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import java.time.Duration;
@@ -13,152 +12,162 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * The scheduler, which compares the existing tasks with the services' desired state and computes which tasks to start
- * and stop next. It never rebalances: a task stays on its node for as long as the node is eligible. A task that must be
- * rescheduled is stopped once its replacement is running.
+ * and stop next. It never rebalances: a task stays on its node for as long as the node is eligible and the task works
+ * there. Each service's {@link ServicePlan} passes through these stages:
+ * <ol>
+ *   <li>{@link Scaling} decides which slots the service has, and stops the tasks of the others.
+ *   <li>{@link Handover} stops the tasks whose replacements have taken over.
+ *   <li>{@link UpdateMonitor} pauses, rolls back or completes the service's update.
+ *   <li>{@link Rescheduling} moves the tasks that cannot stay on their nodes, or keep failing there.
+ *   <li>{@link EmptySlots} starts the missing tasks, on the nodes that {@link NodeSelector} selects.
+ *   <li>{@link RollingUpdate} begins to replace the next outdated tasks.
+ * </ol>
+ *
+ * <p>All services finish the third stage before any enters the fourth, so that placement accounts for the tasks that
+ * other services keep running.
  */
 public final class TaskPlanner {
-    /**
-     * The maximum number of tasks started in one step. Each task carries its specification, and the size of a Raft log
-     * entry is limited.
-     */
-    private static final int MAX_TASKS_PER_STEP = 500;
+    private final Round round;
+    private final List<TaskEntry> started = new ArrayList<>();
+    private final List<String> stopped = new ArrayList<>();
+    private final Map<String, SortedMap<String, String>> settings = new LinkedHashMap<>();
+    private final Map<String, String> waiting = new HashMap<>();
+    private final Map<String, String> errors = new HashMap<>();
 
-    /** The maximum total length of the task specifications in one step, in characters. A single task may exceed it. */
-    private static final int MAX_SPEC_LENGTH_PER_STEP = 1 << 20;
-
-    private TaskPlanner() {}
+    private TaskPlanner(Round round) {
+        this.round = round;
+    }
 
     /**
      * The next step towards the desired state.
      *
-     * @param command the tasks to start and to stop, possibly none
-     * @param failing the failing specification of each service that must be rolled back, keyed by service ID
+     * @param command the tasks to start and to stop, and the services whose progress has changed or that are rolled
+     *     back; possibly none
      * @param waiting the human-readable reason why tasks are pending, keyed by service ID
      * @param errors the reason why a service could not be planned at all, keyed by service ID. Its tasks are left unchanged,
      *     and it also appears in {@code waiting}
      * @param nextStepIn the time until the next step is due if nothing else changes
      */
     public record Step(
-            PlanTasks command,
-            Map<String, String> failing,
-            Map<String, String> waiting,
-            Map<String, String> errors,
-            Duration nextStepIn) {
+            PlanTasks command, Map<String, String> waiting, Map<String, String> errors, Duration nextStepIn) {
         /** The value of {@code nextStepIn} when no further scheduling step is due. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
         public boolean isEmpty() {
-            return command.started().isEmpty() && command.stopped().isEmpty() && failing.isEmpty();
+            return command.started().isEmpty()
+                    && command.stopped().isEmpty()
+                    && command.updates().isEmpty();
         }
+    }
+
+    /** Computes a step as if all tasks had the default restart policy, which suffices to learn why tasks are pending. */
+    public static Step plan(ClusterState state, Observed observed, Supplier<String> ids, long nowMillis) {
+        return plan(state, observed, _ -> TaskTraits.DEFAULT, ids, nowMillis);
     }
 
     /**
      * Computes the next scheduling step: the tasks to start and to stop.
      *
+     * @param traits parses an encoded task specification
      * @param ids generates the ID of each new task
      * @param nowMillis the current time, in milliseconds since the epoch
      */
-    public static Step plan(ClusterState state, Observed observed, Supplier<String> ids, long nowMillis) {
-        Map<String, Candidate> candidates = candidates(state, observed);
+    public static Step plan(
+            ClusterState state,
+            Observed observed,
+            Function<String, TaskTraits> traits,
+            Supplier<String> ids,
+            long nowMillis) {
+        return new TaskPlanner(new Round(state, observed, traits, ids, nowMillis)).plan();
+    }
+
+    private Step plan() {
+        ClusterState state = round.state;
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
-        var waiting = new HashMap<String, String>();
-        var errors = new HashMap<String, String>();
-        var failing = new HashMap<String, String>();
-        var plans = new LinkedHashMap<String, ServicePlan>();
+        var plans = new ArrayList<ServicePlan>();
         for (ServiceEntry service : state.services()) {
-            if (!service.hasTasks()) {
-                continue;
-            }
-            ServiceTasks desired;
-            try {
-                desired = ServiceTasks.of(service);
-            } catch (RuntimeException e) {
-                errors.put(service.id(), ServiceTasks.unreadable(String.valueOf(e.getMessage())));
-                continue;
-            }
-            try {
-                var plan = new ServicePlan(
-                        service.id(), desired, candidates, byService.getOrDefault(service.id(), List.of()), observed);
-                if (plan.isFailing() && ServiceTasks.shouldRollBack(service.settings(), plan.isUpdating(), nowMillis)) {
-                    failing.put(service.id(), desired.run());
-                }
-                plan.stopObsolete();
-                plans.put(service.id(), plan);
-            } catch (RuntimeException e) {
-                errors.put(service.id(), internalError(e));
+            if (service.hasTasks()) {
+                read(service, byService.getOrDefault(service.id(), List.of())).ifPresent(plans::add);
             }
         }
-        var started = new ArrayList<TaskEntry>();
-        var stopped = new ArrayList<String>();
-        Duration nextStepIn = Step.NEVER;
+        var remaining = new ArrayList<ServicePlan>();
+        plans.forEach(plan -> isolate(plan, () -> stopObsolete(plan, remaining)));
         // Plan services that are in a rolling update first. They can then reuse the capacity that they freed before a
         // pending service takes it.
-        List<Map.Entry<String, ServicePlan>> order = plans.entrySet().stream()
-                .sorted(Comparator.comparing(each -> !each.getValue().isUpdating()))
-                .toList();
-        for (Map.Entry<String, ServicePlan> each : order) {
-            ServicePlan plan = each.getValue();
-            try {
-                if (!failing.containsKey(each.getKey())) {
-                    plan.startMissing(ids);
-                }
-            } catch (RuntimeException e) {
-                errors.put(each.getKey(), internalError(e));
-                continue;
-            }
-            started.addAll(plan.started);
-            stopped.addAll(plan.stopped);
-            nextStepIn = plan.nextStepIn.compareTo(nextStepIn) < 0 ? plan.nextStepIn : nextStepIn;
-            if (!plan.pendingReason.isEmpty()) {
-                waiting.put(each.getKey(), plan.pendingReason);
-            }
-        }
+        remaining.sort(Comparator.comparing(plan -> !plan.isUpdating()));
+        remaining.forEach(plan -> isolate(plan, () -> startMissing(plan)));
         waiting.putAll(errors);
-        return new Step(
-                new PlanTasks(state.taskPlans(), firstBatch(started), stopped), failing, waiting, errors, nextStepIn);
+        return new Step(command(), waiting, errors, round.nextStepIn());
     }
 
-    private static String internalError(RuntimeException failure) {
-        return "internal error in the scheduler: " + failure;
-    }
-
-    /**
-     * Returns as many new tasks as fit into one Raft log entry. The remaining tasks are started by the next scheduling
-     * step.
-     */
-    private static List<TaskEntry> firstBatch(List<TaskEntry> started) {
-        long text = 0;
-        int count = 0;
-        while (count < Math.min(started.size(), MAX_TASKS_PER_STEP)) {
-            text += started.get(count).run().length();
-            if (count > 0 && text > MAX_SPEC_LENGTH_PER_STEP) {
-                break;
-            }
-            count++;
+    private Optional<ServicePlan> read(ServiceEntry service, List<TaskEntry> tasks) {
+        try {
+            return Optional.of(new ServicePlan(round, service, ServiceTasks.of(service), tasks));
+        } catch (RuntimeException e) {
+            errors.put(service.id(), ServiceTasks.unreadable(String.valueOf(e.getMessage())));
+            return Optional.empty();
         }
-        return started.subList(0, count);
     }
 
-    private static Map<String, Candidate> candidates(ClusterState state, Observed observed) {
-        var candidates = new LinkedHashMap<String, Candidate>();
-        for (NodeEntry node : state.nodes()) { // Nodes are ordered by ID, so every plan visits them in the same order.
-            NodeCapacity capacity = state.capacities().get(node.id());
-            if (capacity != null) {
-                candidates.put(
-                        node.id(),
-                        new Candidate(new NodeInfo(
-                                node,
-                                observed.lost().contains(node.id()),
-                                observed.unresponsive().contains(node.id()),
-                                capacity)));
-            }
+    /** Runs stages for one service, so that an exception leaves its tasks unchanged and affects no other service. */
+    private void isolate(ServicePlan plan, Runnable stages) {
+        try {
+            stages.run();
+        } catch (RuntimeException e) {
+            errors.put(plan.service, "internal error in the scheduler: " + e);
         }
-        return candidates;
+    }
+
+    private void stopObsolete(ServicePlan plan, List<ServicePlan> remaining) {
+        plan.recordFinished();
+        new Scaling(plan).apply();
+        new Handover(plan, plan.inspector).apply();
+        Optional<SortedMap<String, String>> rolledBack = new UpdateMonitor(plan, plan.inspector).check();
+        if (rolledBack.isEmpty()) {
+            remaining.add(plan);
+        } else if (!round.isFull()) {
+            accept(plan, rolledBack.get());
+        }
+    }
+
+    private void startMissing(ServicePlan plan) {
+        boolean isFull = round.isFull();
+        new Rescheduling(plan, plan.inspector).apply();
+        new EmptySlots(plan, plan.inspector).fill();
+        new RollingUpdate(plan, plan.inspector).advance();
+        if (!isFull) {
+            accept(plan, plan.updatedSettings());
+        }
+        if (!plan.pendingReason.isEmpty()) {
+            waiting.put(plan.service, plan.pendingReason);
+        }
+    }
+
+    private void accept(ServicePlan plan, SortedMap<String, String> after) {
+        started.addAll(plan.started);
+        stopped.addAll(plan.stopped);
+        if (!after.equals(round.state.service(plan.service).orElseThrow().settings())) {
+            settings.put(plan.service, after);
+            round.add(after);
+        }
+    }
+
+    private PlanTasks command() {
+        var updates = new ArrayList<UpdateService>();
+        settings.forEach((id, after) -> {
+            ServiceEntry before = round.state.service(id).orElseThrow();
+            updates.add(UpdateService.ifUnchanged(before, before.ports(), after));
+        });
+        return new PlanTasks(round.state.taskPlans(), started, stopped, new TreeMap<>(), updates);
     }
 }

@@ -170,7 +170,7 @@ class TaskPlannerTest {
 
     @Test
     void aDrainedNodesTasksStopOnceReplacementsRun() {
-        swarm.create("web", tasks(3));
+        swarm.create("web", renewed("v1", new UpdateConfig(1, Duration.ZERO, true, false)));
         swarm.settle();
         swarm.set("a", Availability.DRAIN, "east");
         swarm.step();
@@ -201,6 +201,9 @@ class TaskPlannerTest {
                     .hasSize(3)
                     .allMatch(TaskEntry::isWanted);
             swarm.work();
+            assertThat(swarm.step().nextStepIn()).as("the monitor period").isEqualTo(Duration.ofSeconds(5));
+            assertThat(swarm.running("web")).hasSize(exchanged == 2 ? 5 : 4).allMatch(TaskEntry::isWanted);
+            swarm.nowMillis += 5_000;
             TaskPlanner.Step step = swarm.step();
             assertThat(step.command().started()).as("before the pause is over").isEmpty();
             swarm.work();
@@ -208,8 +211,8 @@ class TaskPlannerTest {
                     .hasSize(3)
                     .filteredOn(task -> task.run().equals("v2"))
                     .hasSize(exchanged);
-            assertThat(step.nextStepIn()).isEqualTo(exchanged == 2 ? Duration.ofSeconds(10) : TaskPlanner.Step.NEVER);
-            swarm.nowMillis += 10_000;
+            assertThat(step.nextStepIn()).isEqualTo(exchanged == 2 ? Duration.ofSeconds(5) : TaskPlanner.Step.NEVER);
+            swarm.nowMillis += 5_000;
         }
     }
 
@@ -228,7 +231,12 @@ class TaskPlannerTest {
                     .hasSize(3)
                     .filteredOn(task -> task.run().equals("v2"))
                     .hasSize(i);
+            assertThat(swarm.step().isEmpty())
+                    .as("the new task is being watched")
+                    .isTrue();
+            swarm.nowMillis += 5_000;
         }
+        assertThat(swarm.step().command().stopped()).isEmpty();
         assertThat(swarm.step().isEmpty()).isTrue();
     }
 
@@ -273,6 +281,10 @@ class TaskPlannerTest {
         assertThat(swarm.ask(new Command.ReportTasks(job.node(), List.of(done))))
                 .isEqualTo(Outcome.DONE);
         swarm.lost.add(job.node());
+        swarm.step();
+        assertThat(swarm.state.tasks()).singleElement().matches(TaskEntry::isWanted);
+
+        swarm.remove(job.node());
         assertThat(swarm.step().isEmpty()).isTrue();
     }
 
@@ -305,6 +317,7 @@ class TaskPlannerTest {
         for (int i = 0; i < 10; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));
+            swarm.nowMillis += 1_000;
             assertThat(swarm.running("web")).hasSize(3);
         }
         assertThat(swarm.state.tasks()).hasSize(3).allMatch(task -> task.run().equals("v1"));
@@ -340,10 +353,14 @@ class TaskPlannerTest {
     @Test
     void parsesConstraints() {
         var worker = swarm.state.node("b").orElseThrow();
-        assertThat(Constraint.parse("node.role==worker").allows(worker)).isTrue();
-        assertThat(Constraint.parse(" Node.Role != Worker ").allows(worker)).isFalse();
-        assertThat(Constraint.parse("node.labels.zone == EAST").allows(worker)).isTrue();
-        assertThat(Constraint.parse("node.labels.disk!=ssd").allows(worker)).isTrue();
+        assertThat(Constraint.parse("node.role==worker").allows(swarm.state, worker))
+                .isTrue();
+        assertThat(Constraint.parse(" Node.Role != Worker ").allows(swarm.state, worker))
+                .isFalse();
+        assertThat(Constraint.parse("node.labels.zone == EAST").allows(swarm.state, worker))
+                .isTrue();
+        assertThat(Constraint.parse("node.labels.disk!=ssd").allows(swarm.state, worker))
+                .isTrue();
         assertThatThrownBy(() -> Constraint.parse("node.color==red")).hasMessageContaining("node.labels.NAME");
         assertThatThrownBy(() -> Constraint.parse("worker")).hasMessageContaining("node.role==worker");
     }

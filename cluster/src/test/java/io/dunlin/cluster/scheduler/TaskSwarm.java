@@ -15,14 +15,12 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.ipam.IpamConfig;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** A cluster state with simulated nodes that carry out their assignments immediately. */
 final class TaskSwarm {
@@ -88,20 +86,9 @@ final class TaskSwarm {
     }
 
     TaskPlanner.Step step() {
-        Map<String, Duration> running = state.tasks().stream()
-                .filter(TaskEntry::isRunning)
-                .collect(Collectors.toMap(TaskEntry::id, task -> Duration.ofMillis(nowMillis - task.sinceMillis())));
         TaskPlanner.Step step = TaskPlanner.plan(
-                state, new Observed(lost, unresponsive, running), () -> "t%06d".formatted(ids++), nowMillis);
+                state, new Observed(lost, unresponsive, Set.of(), Map.of()), () -> "t%06d".formatted(ids++), nowMillis);
         commit(step.command());
-        for (Map.Entry<String, String> failing : step.failing().entrySet()) {
-            String service = failing.getKey();
-            ServiceEntry entry = state.service(service).orElseThrow();
-            commit(new Command.UpdateService(
-                    service,
-                    List.of(),
-                    ServiceTasks.rollBackAutomatically(entry.settings(), failing.getValue(), nowMillis)));
-        }
         return step;
     }
 
@@ -124,16 +111,17 @@ final class TaskSwarm {
 
     /** Runs the scheduler and the nodes until the state converges. */
     void settle() {
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 200; i++) {
             boolean isSettled = state.tasks().stream()
                     .allMatch(task -> task.isWanted() && task.isRunning()
                             || lost.contains(task.node())
                             || unresponsive.contains(task.node()));
-            if (step().isEmpty() && isSettled) {
+            TaskPlanner.Step step = step();
+            if (step.isEmpty() && isSettled && step.nextStepIn().equals(TaskPlanner.Step.NEVER)) {
                 return;
             }
             work();
-            nowMillis++;
+            nowMillis += step.isEmpty() && isSettled ? step.nextStepIn().toMillis() : 1;
         }
         throw new IllegalStateException("it goes on for ever: " + state.tasks());
     }

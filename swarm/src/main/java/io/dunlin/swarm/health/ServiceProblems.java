@@ -3,6 +3,7 @@ package io.dunlin.swarm.health;
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.TaskPlanner;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -59,11 +60,11 @@ final class ServiceProblems {
                         Problem.SERVICE, subject, cause.orElse("its settings cannot be read: " + e.getMessage())));
                 continue;
             }
-            shortfall(desired, own, down)
-                    .or(() -> crashLoops(own, nowMillis))
+            Optional<String> missing = desired.isJob() ? stalledJob(own, cause) : shortfall(desired, own, down);
+            missing.or(() -> crashLoops(own, nowMillis))
                     .ifPresent(text ->
                             problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElse(hint))));
-            pause(desired, own, cause, nowMillis)
+            pause(service, desired, own, cause, nowMillis)
                     .ifPresent(text -> problems.add(new Problem(
                             Problem.UPDATE, subject, "the rolling update is paused, because " + text + ": " + hint)));
         }
@@ -79,6 +80,18 @@ final class ServiceProblems {
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
                 : Optional.empty();
+    }
+
+    /** A job is not expected to have running tasks, so it is reported only if it cannot complete. */
+    private static Optional<String> stalledJob(List<TaskEntry> tasks, Optional<String> unplaced) {
+        long failed = tasks.stream()
+                .filter(task -> task.phase() == TaskPhase.FAILED
+                        || task.phase() == TaskPhase.COMPLETE
+                                && task.details().exitCode().orElse(1) != 0)
+                .count();
+        return failed > 0
+                ? Optional.of(failed + " of the job's tasks have failed")
+                : unplaced.map(_ -> "the job cannot continue");
     }
 
     private static Optional<String> crashLoops(List<TaskEntry> tasks, long nowMillis) {
@@ -102,10 +115,19 @@ final class ServiceProblems {
     }
 
     private static Optional<String> pause(
-            ServiceTasks desired, List<TaskEntry> tasks, Optional<String> unplaced, long nowMillis) {
+            ServiceEntry service,
+            ServiceTasks desired,
+            List<TaskEntry> tasks,
+            Optional<String> unplaced,
+            long nowMillis) {
+        if (UpdateProgress.of(service)
+                .filter(update -> update.state().isPaused())
+                .isPresent()) {
+            return Optional.of("a new task has failed");
+        }
         List<TaskEntry> updated =
                 tasks.stream().filter(task -> task.run().equals(desired.run())).toList();
-        if (updated.size() == tasks.size()) {
+        if (updated.size() == tasks.size() || desired.isJob()) {
             return Optional.empty();
         }
         if (updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {

@@ -110,17 +110,20 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
             problems.add(new Problem(Problem.QUORUM, "swarm", "no quorum: the managers have not elected a leader"));
         }
         missing.forEach(each -> problems.add(new Problem(
-                Problem.MANAGER, "manager " + each.name(), "unreachable: check \"overlay-node status\" on that host")));
+                Problem.MANAGER,
+                "manager " + state.nodeNames().displayName(each),
+                "unreachable: check \"overlay-node status\" on that host")));
         return problems;
     }
 
     private List<Problem> nodeProblems(ClusterState state, Set<String> peers) {
         var problems = new ArrayList<Problem>();
-        down(state, peers)
-                .forEach(each -> problems.add(new Problem(
+        down(state, peers).stream()
+                .map(state.nodeNames()::displayName)
+                .forEach(name -> problems.add(new Problem(
                         Problem.NODE,
-                        "node " + each.name(),
-                        "down: start it, or remove it with \"overlay-node node rm " + each.name() + "\"")));
+                        "node " + name,
+                        "down: start it, or remove it with \"overlay-node node rm " + name + "\"")));
         Set<String> known = state.nodes().stream().map(NodeEntry::name).collect(Collectors.toSet());
         peers.stream()
                 .filter(name -> !known.contains(name))

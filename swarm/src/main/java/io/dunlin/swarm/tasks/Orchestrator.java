@@ -8,6 +8,7 @@ import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.TaskPlanner;
 import io.dunlin.cluster.scheduler.TaskPlanner.Step;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -38,8 +40,8 @@ import java.util.stream.Stream;
  *   <li>The leader commits {@link Command.CreateService} to the Raft log. Every manager applies the command to its
  *       {@link ClusterState}, which allocates the virtual IPs and published ports. The CLI then receives its response.
  *   <li>On the leader, this class detects the state change in its next reconciliation round. It adds information that
- *       only the leader has: which nodes are lost ({@link LostNodes}) or unresponsive, and each task's uptime
- *       ({@link TaskTimers}).
+ *       only the leader has: which nodes are lost ({@link LostNodes}), unresponsive or expected back
+ *       ({@link ExpectedNodes}), and each task's uptime and recent failures ({@link TaskTimers}).
  *   <li>{@link TaskPlanner} compares the desired tasks with the existing ones, and selects a node for each missing
  *       task.
  *   <li>The plan is committed as {@link Command.PlanTasks}, which creates the tasks in the {@code ASSIGNED} phase.
@@ -54,8 +56,9 @@ import java.util.stream.Stream;
  *       again.
  * </ol>
  *
- * <p>Scaling, rolling updates and rescheduling after a node failure all repeat steps 4 to 11. An automatic rollback is
- * a service update that this class commits itself. A task that exits is restarted on the same node by its supervisor.
+ * <p>Scaling, rolling updates and rescheduling after a node failure all repeat steps 4 to 11. The progress of an update
+ * and an automatic rollback are service updates that are part of the plan. A task that exits is restarted on the same
+ * node by its supervisor, until the scheduler moves it.
  *
  * <p>An exception during a round does not stop the orchestrator. The exception is logged once, and is listed by
  * {@link #failures} until its cause is resolved.
@@ -81,7 +84,7 @@ public final class Orchestrator implements AutoCloseable {
     private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
 
     /**
-     * The retry delay after scheduling or rolling back a service has failed. A change to the cluster state triggers the
+     * The retry delay after scheduling a service has failed. A change to the cluster state triggers the
      * retry earlier.
      */
     private static final Duration ERROR_RETRY = Duration.ofSeconds(5);
@@ -97,6 +100,8 @@ public final class Orchestrator implements AutoCloseable {
     private final Thread thread;
 
     // The following fields are confined to the orchestrator's thread.
+    private final ExpectedNodes expected;
+    private final TraitsCache traits = new TraitsCache();
     private TaskTimers timers;
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
@@ -105,8 +110,8 @@ public final class Orchestrator implements AutoCloseable {
     private Map<String, String> waiting = new HashMap<>();
 
     /** The inputs of the latest scheduling pass. Scheduling is skipped while they are unchanged. */
-    private record PlanInputs(long changes, Set<String> lost, Set<String> unresponsive) {
-        static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of());
+    private record PlanInputs(long changes, Set<String> lost, Set<String> unresponsive, Set<String> awaited) {
+        static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of(), Set.of());
     }
 
     /**
@@ -133,6 +138,7 @@ public final class Orchestrator implements AutoCloseable {
         this.schedulerErrors = new FailureLog(log);
         this.serviceErrors = new FailureLog(log);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
+        this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(this::run);
@@ -175,9 +181,9 @@ public final class Orchestrator implements AutoCloseable {
     boolean runRound() {
         try {
             Optional<? extends ClusterStore> manager = member.manager();
-            boolean isLeading = manager.flatMap(ClusterStore::leader)
-                    .filter(member.node()::equals)
-                    .isPresent();
+            Optional<String> leader = manager.flatMap(ClusterStore::leader);
+            boolean isLeading = leader.filter(member.node()::equals).isPresent();
+            Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
             if (!isLeading || !manager.get().read(ClusterState::runsTasks)) {
                 lastInputs = PlanInputs.UNKNOWN;
                 timers = new TaskTimers(host.nanoClock());
@@ -186,7 +192,7 @@ public final class Orchestrator implements AutoCloseable {
                 succeeded();
                 return isLeading;
             }
-            schedule(manager.get());
+            schedule(manager.get(), awaited);
             succeeded();
         } catch (IOException | RuntimeException | Error e) {
             lastInputs = PlanInputs.UNKNOWN;
@@ -203,41 +209,29 @@ public final class Orchestrator implements AutoCloseable {
         schedulerErrors.clear(SCHEDULING);
     }
 
-    private void schedule(ClusterStore manager) throws IOException {
-        long changes = manager.read(ClusterState::changes);
-        if (changes != lastInputs.changes()) {
-            timers.update(manager.read(state -> List.copyOf(state.tasks())));
-        }
-        var now = new PlanInputs(changes, lost.current(), timers.unresponsiveNodes());
+    private void schedule(ClusterStore manager, Set<String> awaited) throws IOException {
+        PlanInputs now = manager.read(state -> {
+            if (state.changes() != lastInputs.changes()) {
+                timers.update(state);
+            }
+            return new PlanInputs(
+                    state.changes(), expected.overdue(state, lost.current()), timers.unresponsiveNodes(), awaited);
+        });
         boolean isDue = nextPlanAt != Long.MAX_VALUE && host.nanoClock().getAsLong() - nextPlanAt >= 0;
         if (now.equals(lastInputs) && !isDue || !haveNodesReported(manager, now.lost())) {
             return;
         }
-        var observed = new Observed(now.lost(), now.unresponsive(), timers.running());
-        Step step = manager.read(state -> TaskPlanner.plan(
-                state,
-                observed,
-                () -> Identifiers.next(host.random()),
-                host.clock().millis()));
+        Step step = manager.read(state -> plan(state, now));
         nextPlanAt = step.nextStepIn().equals(Step.NEVER)
                 ? Long.MAX_VALUE
                 : host.nanoClock().getAsLong() + step.nextStepIn().toNanos();
         lastInputs = now;
         logPending(manager, step);
-        var errors = new HashMap<>(step.errors());
-        boolean hasTasks =
-                !step.command().started().isEmpty() || !step.command().stopped().isEmpty();
-        if (hasTasks) {
+        if (!step.isEmpty()) {
             lastInputs = PlanInputs.UNKNOWN; // Forces another scheduling pass in the next round.
             commit(manager, step.command());
         }
-        for (Map.Entry<String, String> failing : step.failing().entrySet()) {
-            try {
-                rollBack(manager, failing.getKey(), failing.getValue());
-            } catch (RuntimeException e) {
-                errors.put(failing.getKey(), "the rollback failed: " + FailureLog.describe(e));
-            }
-        }
+        Map<String, String> errors = step.errors();
         if (!errors.isEmpty() && step.nextStepIn().compareTo(ERROR_RETRY) > 0) {
             nextPlanAt = host.nanoClock().getAsLong() + ERROR_RETRY.toNanos();
         }
@@ -248,13 +242,72 @@ public final class Orchestrator implements AutoCloseable {
         serviceErrors.replace(named);
     }
 
+    private Step plan(ClusterState state, PlanInputs inputs) {
+        if (state.changes() != inputs.changes()) {
+            timers.update(state);
+        }
+        traits.beginStep();
+        return TaskPlanner.plan(
+                state,
+                new Observed(inputs.lost(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
+                traits::get,
+                () -> Identifiers.next(host.random()),
+                host.clock().millis());
+    }
+
+    /** Commits a plan, and logs the updates that it pauses or rolls back. */
+    private void commit(ClusterStore manager, Command.PlanTasks plan) throws IOException {
+        var before = new HashMap<String, ServiceEntry>();
+        for (Command.UpdateService update : plan.updates()) {
+            manager.read(state -> state.service(update.service())).ifPresent(each -> before.put(each.id(), each));
+        }
+        boolean isAtomic = manager.read(ClusterState::isExtended);
+        if (!isAccepted(manager, plan)) {
+            return;
+        }
+        for (Command.UpdateService update : plan.updates()) {
+            ServiceEntry service = before.get(update.service());
+            if (service != null && (isAtomic || commitSeparately(manager, update))) {
+                logProgress(service, service.settings(update.settings()));
+            }
+        }
+    }
+
     /**
-     * Commits a command. A scheduling plan that is rejected as stale is not an error: another plan was committed in the
-     * meantime, and the next round works from the updated state.
+     * Commits a plan's service update below format level 7, where a plan cannot carry it. The managers do not check
+     * there whether a user has changed the service in the meantime, so this method does, as late as it can.
      */
-    private static void commit(ClusterStore manager, Command command) throws IOException {
-        if (manager.change(command) instanceof Outcome.Rejected refused && refused.reason() != Outcome.Reason.STALE) {
+    private static boolean commitSeparately(ClusterStore manager, Command.UpdateService update) throws IOException {
+        boolean isCurrent = manager.read(state -> state.service(update.service()))
+                .map(service -> Command.UpdateService.ifUnchanged(service, update.ports(), update.settings()))
+                .filter(update::equals)
+                .isPresent();
+        return isCurrent && isAccepted(manager, update);
+    }
+
+    /**
+     * Commits a command. One that is rejected as stale is not an error: another change was committed in the meantime,
+     * and the next round works from the updated state.
+     */
+    private static boolean isAccepted(ClusterStore manager, Command command) throws IOException {
+        if (!(manager.change(command) instanceof Outcome.Rejected refused)) {
+            return true;
+        }
+        if (refused.reason() != Outcome.Reason.STALE) {
             throw new IllegalStateException(refused.message());
+        }
+        return false;
+    }
+
+    private void logProgress(ServiceEntry before, ServiceEntry after) {
+        Optional<UpdateProgress> progress = UpdateProgress.of(after);
+        if (!Objects.equals(
+                before.settings().get(ServiceEntry.RUN), after.settings().get(ServiceEntry.RUN))) {
+            log.accept("service " + after.name()
+                    + " is being rolled back to its previous specification because its new tasks are failing");
+        } else if (!progress.equals(UpdateProgress.of(before))) {
+            progress.filter(each -> each.state().isPaused())
+                    .ifPresent(each -> log.accept("service " + after.name() + ": " + each.message()));
         }
     }
 
@@ -265,21 +318,6 @@ public final class Orchestrator implements AutoCloseable {
                         .filter(each -> each.level() >= ClusterState.TASKS_LEVEL)
                         .allMatch(each -> missing.contains(each.id())
                                 || state.capacities().containsKey(each.id())));
-    }
-
-    private void rollBack(ClusterStore manager, String id, String failing) throws IOException {
-        Optional<ServiceEntry> service = manager.read(state -> state.service(id));
-        if (service.isEmpty()) {
-            return;
-        }
-        var before = service.get().settings();
-        var after =
-                ServiceTasks.rollBackAutomatically(before, failing, host.clock().millis());
-        if (!after.equals(before)) {
-            log.accept("service " + service.get().name()
-                    + " is being rolled back to its previous specification because its new tasks are failing");
-            commit(manager, new Command.UpdateService(id, service.get().ports(), after));
-        }
     }
 
     private void logPending(ClusterStore manager, Step step) throws IOException {

@@ -1,31 +1,111 @@
 package io.dunlin.swarm.tasks;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Measures how long each task has been in its current state, on the leader's monotonic clock. Not thread-safe. */
+/**
+ * Follows the phases and failures of all tasks on the leader's monotonic clock. A new leader starts afresh, so it watches
+ * the tasks of an update in progress for another monitor period. Not thread-safe.
+ */
 final class TaskTimers {
     /** The timeout for a node to acknowledge a task assignment or stop request, in nanoseconds. */
     private static final long ACK_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
-    private final LongSupplier nanoClock;
-    private final Map<String, Seen> tasks = new HashMap<>();
+    /** The uptime after which a task's earlier failures are forgotten, in nanoseconds. */
+    private static final long STABLE_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private record Seen(TaskPhase phase, boolean isWanted, String node, long since) {
-        boolean isSame(TaskEntry task) {
-            return phase == task.phase() && isWanted == task.isWanted();
+    /**
+     * How long a task that had failed before its update was resumed may stay failed, in nanoseconds. It is longer than
+     * the nodes' restart backoff, so the task gets another try.
+     */
+    private static final long RETRY_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** How long an ended task is remembered for the sake of its replacement, in nanoseconds. */
+    private static final long KEEP_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final LongSupplier nanoClock;
+    private final Map<String, Timer> timers = new HashMap<>();
+
+    /** When each service's update began or was resumed, keyed by service ID. Only changes of the value matter. */
+    private Map<String, Long> updates = Map.of();
+
+    private long generation;
+
+    /** The observations of one task. All times are values of the monotonic clock. */
+    private static final class Timer {
+        final long firstSeen;
+        TaskEntry task;
+        long generation;
+        long lastSeen;
+        long phaseSince;
+        long requestSince;
+        long longestRun = Observed.Task.NEVER_RAN.toNanos();
+        int failures;
+        long lastFailure;
+        boolean hasFailed;
+        long judgedSince;
+
+        Timer(TaskEntry task, long now) {
+            this.task = task;
+            this.hasFailed = isFailed(task);
+            firstSeen = phaseSince = requestSince = lastFailure = judgedSince = now;
+        }
+
+        void update(TaskEntry next, long now) {
+            int crashes = next.details().failures() - task.details().failures();
+            boolean isNewFailure = crashes > 0 || isFailed(next) && !isFailed(task);
+            if (next.phase() != task.phase() || isNewFailure) {
+                if (task.phase() == TaskPhase.RUNNING) {
+                    longestRun = Math.max(longestRun, now - phaseSince);
+                }
+                failures = recentFailures(now);
+                phaseSince = now;
+            }
+            if (isNewFailure) {
+                // A worker is not trusted, so the sum must not overflow.
+                failures = (int) Math.min(Short.MAX_VALUE, (long) failures + Math.max(1, crashes));
+                lastFailure = now;
+                hasFailed = true;
+            }
+            if (next.phase() != task.phase() || next.isWanted() != task.isWanted()) {
+                requestSince = now;
+            }
+            task = next;
+        }
+
+        int recentFailures(long now) {
+            return task.phase() == TaskPhase.RUNNING && now - phaseSince >= STABLE_NANOS ? 0 : failures;
         }
 
         /** Returns whether the node has yet to acknowledge the assignment or the stop request. */
         boolean isUnacknowledged() {
-            return phase == TaskPhase.ASSIGNED || !isWanted && phase != TaskPhase.ENDING;
+            return task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING;
+        }
+
+        Observed.Task observed(long now) {
+            return new Observed.Task(
+                    Duration.ofNanos(now - firstSeen),
+                    Duration.ofNanos(now - phaseSince),
+                    Duration.ofNanos(longestRun),
+                    recentFailures(now),
+                    Duration.ofNanos(now - lastFailure),
+                    hasFailed || isFailed(task) && now - judgedSince >= RETRY_NANOS);
+        }
+
+        static boolean isFailed(TaskEntry task) {
+            return task.phase() == TaskPhase.FAILED || task.details().health() == TaskDetails.Health.UNHEALTHY;
         }
     }
 
@@ -33,33 +113,54 @@ final class TaskTimers {
         this.nanoClock = nanoClock;
     }
 
-    void update(Collection<TaskEntry> now) {
-        long time = nanoClock.getAsLong();
-        tasks.keySet().retainAll(now.stream().map(TaskEntry::id).collect(Collectors.toSet()));
-        for (TaskEntry task : now) {
-            Seen before = tasks.get(task.id());
-            if (before == null || !before.isSame(task)) {
-                tasks.put(task.id(), new Seen(task.phase(), task.isWanted(), task.node(), time));
+    /** Records the changes since the previous call. */
+    void update(ClusterState state) {
+        long now = nanoClock.getAsLong();
+        boolean isFirst = generation++ == 0;
+        var latest = new HashMap<String, Long>();
+        for (ServiceEntry service : state.services()) {
+            UpdateProgress.of(service).ifPresent(update -> latest.put(service.id(), update.startedMillis()));
+        }
+        for (TaskEntry task : state.tasks()) {
+            Timer timer = timers.get(task.id());
+            if (timer == null) {
+                // A task that appears later was created by this leader, so all of its failures are recent.
+                TaskEntry assigned = TaskEntry.of(task.id(), task.service(), task.slot(), task.node(), task.run());
+                timer = new Timer(isFirst ? task : assigned, now);
+                timers.put(task.id(), timer);
+            } else if (!Objects.equals(latest.get(task.service()), updates.get(task.service()))) {
+                timer.hasFailed = false;
+                timer.judgedSince = now;
+            }
+            timer.update(task, now);
+            timer.generation = generation;
+            timer.lastSeen = now;
+        }
+        updates = latest;
+        for (Timer timer : timers.values()) {
+            if (timer.generation == generation - 1) {
+                timer.lastSeen = now; // The task has just ended.
             }
         }
+        timers.values().removeIf(timer -> now - timer.lastSeen > KEEP_NANOS);
     }
 
     /** Returns the IDs of the nodes that have not acknowledged a task assignment or a stop request in time. */
     Set<String> unresponsiveNodes() {
-        long time = nanoClock.getAsLong();
-        return tasks.values().stream()
-                .filter(task -> task.isUnacknowledged() && time - task.since() > ACK_TIMEOUT_NANOS)
-                .map(Seen::node)
+        long now = nanoClock.getAsLong();
+        return timers.values().stream()
+                .filter(timer -> timer.generation == generation
+                        && timer.isUnacknowledged()
+                        && now - timer.requestSince > ACK_TIMEOUT_NANOS)
+                .map(timer -> timer.task.node())
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the uptime of each running task, keyed by task ID. */
-    Map<String, Duration> running() {
-        long time = nanoClock.getAsLong();
-        return tasks.entrySet().stream()
-                .filter(task -> task.getValue().phase() == TaskPhase.RUNNING)
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey,
-                        task -> Duration.ofNanos(time - task.getValue().since())));
+    /** Returns the observations of each task, keyed by task ID. */
+    Map<String, Observed.Task> observed() {
+        long now = nanoClock.getAsLong();
+        var observed = new HashMap<String, Observed.Task>();
+        timers.forEach((id, timer) -> observed.put(id, timer.observed(now)));
+        return observed;
     }
 }

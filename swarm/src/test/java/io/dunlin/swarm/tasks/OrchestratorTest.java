@@ -105,7 +105,8 @@ class OrchestratorTest {
     }
 
     private static Replicas updatedOneByOne(Duration delay, boolean isStartFirst, boolean isRolledBack) {
-        return Replicas.of(3).exchange(new Replicas.Exchange(1, delay, isStartFirst, isRolledBack));
+        Replicas replicas = Replicas.of(3).exchange(new Replicas.Exchange(1, delay, isStartFirst, isRolledBack));
+        return replicas.update(replicas.update().monitor(Duration.ZERO));
     }
 
     @Test

@@ -1,0 +1,95 @@
+package io.dunlin.cluster.scheduler;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.TaskEntry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What the plans of all services share during one scheduling step: the inputs, the nodes and the size of the plan. */
+final class Round {
+    /**
+     * The maximum number of tasks started in one step. Each task carries its specification, and the size of a Raft log
+     * entry is limited.
+     */
+    private static final int MAX_TASKS = 500;
+
+    /** The maximum total length of the specifications and settings in one step, in characters. One service may exceed it. */
+    private static final int MAX_LENGTH = 1 << 20;
+
+    final ClusterState state;
+    final Map<String, Candidate> candidates;
+    final Supplier<String> ids;
+    final long nowMillis;
+
+    private final Observed observed;
+    private final Function<String, TaskTraits> parser;
+    private final Map<String, TaskTraits> traits = new HashMap<>();
+    private Duration nextStepIn = TaskPlanner.Step.NEVER;
+    private int tasks;
+    private long length;
+
+    Round(
+            ClusterState state,
+            Observed observed,
+            Function<String, TaskTraits> parser,
+            Supplier<String> ids,
+            long nowMillis) {
+        this.state = state;
+        this.observed = observed;
+        this.parser = parser;
+        this.ids = ids;
+        this.nowMillis = nowMillis;
+        this.candidates = Candidate.all(state, observed);
+    }
+
+    TaskTraits traits(String run) {
+        return traits.computeIfAbsent(run, parser);
+    }
+
+    Observed.Task observed(TaskEntry task) {
+        Observed.Task seen = observed.tasks().get(task.id());
+        return seen != null ? seen : Observed.Task.estimate(task, nowMillis);
+    }
+
+    /** Returns whether a running timer has reached a period. If it has not, the next step is due when it will. */
+    boolean hasElapsed(Duration elapsed, Duration period) {
+        Duration left = period.minus(elapsed);
+        if (left.isPositive()) {
+            repeatIn(left);
+        }
+        return !left.isPositive();
+    }
+
+    /** Requests another step after the given time at the latest. */
+    void repeatIn(Duration time) {
+        Duration wait = time.compareTo(ServiceTasks.MAX_UPDATE_DELAY) < 0 ? time : ServiceTasks.MAX_UPDATE_DELAY;
+        nextStepIn = wait.compareTo(nextStepIn) < 0 ? wait : nextStepIn;
+    }
+
+    Duration nextStepIn() {
+        return nextStepIn;
+    }
+
+    /** Returns whether the plan fills a Raft log entry. Further tasks and settings are left to the next step. */
+    boolean isFull() {
+        return tasks >= MAX_TASKS || length >= MAX_LENGTH;
+    }
+
+    /** Adds a new task to the size of the plan. Returns false if it does not fit; the first task always does. */
+    boolean admit(String run) {
+        if (isFull() || length > 0 && length + run.length() > MAX_LENGTH) {
+            return false;
+        }
+        tasks++;
+        length += run.length();
+        return true;
+    }
+
+    /** Adds a service's changed settings to the size of the plan. */
+    void add(Map<String, String> settings) {
+        settings.forEach((key, value) -> length += key.length() + value.length());
+    }
+}
