@@ -25,8 +25,10 @@ class EngineTest {
             daemon.answers.put("/old", "{\"error\":\"denied\"}");
             var client = new EngineClient(run.resolve("docker.sock"));
 
-            assertThatThrownBy(() -> client.pull("/new", Duration.ofSeconds(5))).hasMessage("no space left");
-            assertThatThrownBy(() -> client.pull("/old", Duration.ofSeconds(5))).hasMessage("denied");
+            assertThatThrownBy(() -> client.pull("/new", null, Duration.ofSeconds(5)))
+                    .hasMessage("no space left");
+            assertThatThrownBy(() -> client.pull("/old", null, Duration.ofSeconds(5)))
+                    .hasMessage("denied");
         }
     }
 

@@ -100,6 +100,17 @@ public final class OverlayNetwork implements AutoCloseable {
         return plan.gateways();
     }
 
+    /**
+     * Declares whether an endpoint uses external name servers of its own. If it does, the node answers its UDP queries
+     * to those servers for overlay names, and lets all other queries pass. This overrides {@link
+     * EndpointOptions#answeredAnywhere}. The endpoint need not be attached, and the setting lasts until it is cleared.
+     */
+    public void useOwnDnsServers(String endpoint, boolean hasOwnServers) {
+        synchronized (node.lock()) {
+            node.names().setOwnServers(spec, endpoint, hasOwnServers);
+        }
+    }
+
     /** Returns the overlay MTU, which is the maximum size of an inner IP packet in bytes. */
     public int mtu() {
         return mtu;
@@ -404,7 +415,7 @@ public final class OverlayNetwork implements AutoCloseable {
             if (member != null) {
                 member.withdraw(vni, name);
             }
-            node.names().detached(vni, endpoint.spec());
+            node.names().detached(vni, spec, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
             node.services()
                     // publish the backend's removal before removing its routes, so that no new flow is sent to an

@@ -138,6 +138,27 @@ class GatewayDnsTest {
         Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 1);
     }
 
+    @Test
+    void aWorkloadWithItsOwnServersIsAnsweredOnlyForOverlayNames() throws IOException, InterruptedException {
+        backend.useOwnDnsServers("container", true);
+        Endpoint container = backend.attach(
+                EndpointSpec.named("container").address("10.0.0.3").inMemory(),
+                EndpointOptions.DEFAULT.answeredAnywhere());
+        backend.useOwnDnsServers("web", true);
+
+        for (Endpoint client : List.of(container, web)) {
+            send(client, "192.0.2.53", "example.org"); // routed as usual, and dropped for lack of a gateway
+            assertThat(addresses(receive(client, send(client, "192.0.2.53", "web"))))
+                    .containsExactly("10.0.0.2");
+        }
+        Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 2);
+
+        backend.useOwnDnsServers("container", false);
+        Message beyond = send(container, "192.0.2.53", "example.org");
+        answerUpstream(takeUpstream());
+        assertThat(addresses(receive(container, beyond))).containsExactly("192.0.2.7");
+    }
+
     /** Receives the node's next upstream query. */
     private DatagramPacket takeUpstream() throws IOException {
         var packet = new DatagramPacket(new byte[1500], 1500);

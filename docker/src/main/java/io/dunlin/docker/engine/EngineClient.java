@@ -1,6 +1,7 @@
 package io.dunlin.docker.engine;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +51,19 @@ public record EngineClient(Path socket) {
     /**
      * Pulls an image. The daemon responds immediately, and then streams progress messages.
      *
+     * @param credentials the registry credentials in the Engine API's {@code AuthConfig} form, or null for none
      * @throws IOException if the request fails, or the last progress message reports an error
      */
-    public void pull(String path, Duration limit) throws IOException {
-        JsonNode last = post(path, null, limit);
+    public void pull(String path, @Nullable ObjectNode credentials, Duration limit) throws IOException {
+        String header = credentials == null
+                ? ""
+                : "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(credentials))
+                        + "\r\n";
+        JsonNode last;
+        // The progress messages of a large image exceed the limit for a response, so they are parsed one at a time.
+        try (InputStream progress = send("POST", path, header, null, limit)) {
+            last = lastJsonValue(JSON.createParser(progress));
+        }
         if (last.has("errorDetail") || last.has("error")) { // "error" is deprecated since API 1.48.
             throw new IOException(last.path("errorDetail")
                     .path("message")
@@ -72,12 +83,17 @@ public record EngineClient(Path socket) {
      * @param limit the timeout for sending the request and reading the whole response
      */
     public InputStream open(String path, Duration limit) throws IOException {
-        return send("GET", path, null, limit);
+        return send("GET", path, "", null, limit);
+    }
+
+    /** Sends a POST request and returns the response body as a stream. See {@link #open(String, Duration)}. */
+    public InputStream open(String path, ObjectNode body, Duration limit) throws IOException {
+        return send("POST", path, "", body, limit);
     }
 
     private JsonNode request(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
-        try (InputStream response = send(method, path, body, limit)) {
-            return lastJsonValue(readBody(response, method + " " + path));
+        try (InputStream response = send(method, path, "", body, limit)) {
+            return lastJsonValue(JSON.createParser(readBody(response, method + " " + path)));
         }
     }
 
@@ -89,12 +105,16 @@ public record EngineClient(Path socket) {
         return new String(all, StandardCharsets.UTF_8);
     }
 
-    /** Returns the body of a successful response. */
-    private InputStream send(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
+    /**
+     * Returns the body of a successful response.
+     *
+     * @param headers additional header lines, each with its line break
+     */
+    private InputStream send(String method, String path, String headers, @Nullable ObjectNode body, Duration limit)
+            throws IOException {
         byte[] content = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        String head =
-                method + " " + path + " HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: "
-                        + content.length + END_OF_HEADERS;
+        String head = method + " " + path + " HTTP/1.0\r\nHost: docker\r\n" + headers
+                + "Content-Type: application/json\r\nContent-Length: " + content.length + END_OF_HEADERS;
         var connection = new Connection(socket, limit);
         try {
             connection.send(head.getBytes(StandardCharsets.US_ASCII), content);
@@ -106,15 +126,23 @@ public record EngineClient(Path socket) {
             int code = Integer.parseInt(status.group(1));
             if (code >= FIRST_ERROR) {
                 String request = method + " " + path;
-                String message = lastJsonValue(readBody(response, request))
-                        .path("message")
-                        .asText(status.group().strip());
-                throw new EngineException(code, request + ": " + message);
+                throw new EngineException(
+                        code,
+                        request,
+                        reason(readBody(response, request), status.group().strip()));
             }
             return response;
         } catch (IOException | RuntimeException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    private static String reason(String body, String statusLine) throws IOException {
+        try {
+            return lastJsonValue(JSON.createParser(body)).path("message").asText(statusLine);
+        } catch (JsonProcessingException _) {
+            return statusLine; // Podman answers an unknown path in plain text.
         }
     }
 
@@ -135,9 +163,9 @@ public record EngineClient(Path socket) {
      * Returns the last JSON value in a response body. A streamed response has several values, and the last one reports
      * the outcome.
      */
-    private static JsonNode lastJsonValue(String body) throws IOException {
+    private static JsonNode lastJsonValue(JsonParser values) throws IOException {
         JsonNode last = JSON.createObjectNode();
-        try (JsonParser values = JSON.createParser(body)) {
+        try (values) {
             while (values.nextToken() != null) {
                 last = JSON.readTree(values);
             }

@@ -9,10 +9,17 @@ public final class EngineException extends IOException {
     private static final int CONFLICT = 409;
 
     private final int status;
+    private final String reason;
 
-    EngineException(int status, String message) {
-        super(message);
+    EngineException(int status, String request, String reason) {
+        super(request + ": " + reason);
         this.status = status;
+        this.reason = reason;
+    }
+
+    /** Returns the daemon's own message, without the request. */
+    public String reason() {
+        return reason;
     }
 
     /** Returns whether the request conflicts with an existing object (HTTP 409). */

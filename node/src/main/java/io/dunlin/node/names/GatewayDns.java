@@ -84,9 +84,27 @@ public final class GatewayDns {
         this.deferred = deferred;
     }
 
-    /** Returns whether a validated packet to an external address is a DNS query that the node intercepts. */
-    public boolean isIntercepted(PacketBatch batch, int index, int vni) {
-        return interception.isQuery(batch, index, vni);
+    /**
+     * Processes a validated packet to an external address, if it is a DNS query that the node intercepts. See {@link
+     * #answer} for the parameters.
+     */
+    public Outcome intercept(
+            PacketBatch batch, int index, Object endpoint, ForwardingTable.Network network, long nowNanos) {
+        return switch (interception.scopeOf(batch, index, network.vni().value())) {
+            case NONE -> Outcome.NO_NAME;
+            case OVERLAY_NAMES -> answerOverlayName(batch, index, network);
+            case ALL -> answer(batch, index, endpoint, network, nowNanos);
+        };
+    }
+
+    private Outcome answerOverlayName(PacketBatch batch, int index, ForwardingTable.Network network) {
+        Zone zone = zoneOf(batch, index, network.vni().value());
+        if (zone == null
+                || NameAnswer.answer(batch, index, network.mtu(), responder, zone) != NameAnswer.Outcome.ANSWERED) {
+            return Outcome.NO_NAME;
+        }
+        counters.add(Counter.NAMES_ANSWERED, 1);
+        return Outcome.ANSWERED;
     }
 
     /**

@@ -126,9 +126,7 @@ public final class NodeDns implements AutoCloseable {
     public void attached(
             Vni vni, NetworkSpec network, EndpointSpec endpoint, boolean interceptsDns, List<IpAddress> reachable) {
         workloads.attached(vni, endpoint);
-        if (interceptsDns) {
-            interception.add(vni, endpoint.addresses());
-        }
+        interception.add(network.name(), vni, endpoint, interceptsDns);
         if (files != null) {
             files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());
         }
@@ -139,9 +137,14 @@ public final class NodeDns implements AutoCloseable {
         return !workloads.otherNetworks(vni, address).isEmpty();
     }
 
-    public void detached(Vni vni, EndpointSpec endpoint) {
+    /** Records whether an endpoint, which need not be attached, sends external queries to name servers of its own. */
+    public void setOwnServers(NetworkSpec network, String endpoint, boolean hasOwnServers) {
+        interception.setOwnServers(network.name(), endpoint, hasOwnServers);
+    }
+
+    public void detached(Vni vni, NetworkSpec network, EndpointSpec endpoint) {
         workloads.detached(vni, endpoint);
-        interception.remove(vni, endpoint.addresses());
+        interception.remove(network.name(), endpoint);
         if (files != null) {
             files.detached(vni, endpoint);
         }

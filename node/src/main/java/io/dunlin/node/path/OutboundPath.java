@@ -298,7 +298,7 @@ public final class OutboundPath {
             route = toClient(i, vni, table, nowNanos);
         }
         if (route == null) {
-            if (names != null && names.isIntercepted(batch, i, vni) && answerDns(i, own, names, network, nowNanos)) {
+            if (names != null && finishDns(i, own, names.intercept(batch, i, own.device(), network, nowNanos))) {
                 return;
             }
             route = PacketRoute.defaultRoute(batch, i, vni, table);
@@ -390,17 +390,17 @@ public final class OutboundPath {
             egress.toDevice(i, own);
             return;
         }
-        if (names == null || !answerDns(i, own, names, network, nowNanos)) {
+        if (names == null || !finishDns(i, own, names.answer(batch, i, own.device(), network, nowNanos))) {
             rejectForGateway(i, own);
         }
     }
 
     /**
-     * Passes the packet to the gateway's DNS server. Returns whether the server handled it, either immediately or
+     * Acts on the outcome of the gateway's DNS server. Returns whether it handled the packet, either immediately or
      * asynchronously.
      */
-    private boolean answerDns(int i, Route.Local own, GatewayDns from, ForwardingTable.Network network, long nowNanos) {
-        return switch (from.answer(batch, i, own.device(), network, nowNanos)) {
+    private boolean finishDns(int i, Route.Local own, GatewayDns.Outcome outcome) {
+        return switch (outcome) {
             case ANSWERED -> {
                 egress.toDevice(i, own);
                 yield true;

@@ -1,14 +1,19 @@
 package io.dunlin.runners.containers;
 
 import io.dunlin.docker.DockerPlugin;
-import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.runners.containers.TaskEngine.Container;
-import io.dunlin.runners.programs.NamespaceSockets;
-import io.dunlin.runners.programs.SecretFiles;
+import io.dunlin.runners.containers.engine.Container;
+import io.dunlin.runners.containers.engine.ContainerState;
+import io.dunlin.runners.containers.engine.Images;
+import io.dunlin.runners.containers.engine.TaskEngine;
+import io.dunlin.runners.containers.logs.ContainerLog;
+import io.dunlin.runners.containers.logs.ContainerOutput;
+import io.dunlin.swarm.LogPage;
+import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
@@ -17,31 +22,37 @@ import io.dunlin.swarm.assembly.NodeExtension;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks as containers on the host's Docker or Podman. Containers keep running if the node stops, and the restarted
- * node adopts them.
+ * Runs tasks as containers on the host's Docker or Podman. Each run of a task has its own container:
+ * <ol>
+ *   <li>{@link ContainerLaunch} pulls the image, and creates, attaches and starts the container.
+ *   <li>{@link RunningContainer} follows it. It keeps running if the node stops, and the restarted node adopts it.
+ *   <li>When the run ends, {@link FinishedRuns} retires the container, which then holds only its log and its volumes.
+ *   <li>When the task leaves its service's history, all its containers are removed.
+ * </ol>
  */
 public final class ContainerTasks implements TaskRunner, NodeExtension {
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-    private static final int KILLED_EXIT_CODE = 137;
+    /** The number of polls after which the engine's labels are read again, since a reload can change them. */
+    private static final int POLLS_PER_LABEL_UPDATE = 12;
 
     private final List<Path> sockets;
     private final Path directory;
+    private final AtomicInteger polls = new AtomicInteger();
+    private volatile Map<String, String> labels = Map.of();
+    private volatile Consumer<String> log = _ -> {};
     private @Nullable HostEngine found; // guarded by this
 
     /**
@@ -76,6 +87,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     public Closeable startOn(
             OverlayNode node, NetworkReconciler reconciler, JoinPolicy participation, Path state, Consumer<String> log)
             throws IOException {
+        this.log = log;
         if (!sockets.getFirst().endsWith(HostEngine.DOCKER)) {
             return () -> {};
         }
@@ -93,12 +105,30 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     @Override
     public Optional<String> waitsFor() {
+        HostEngine host;
         try {
-            var _ = host();
-            return Optional.empty();
+            host = host();
+            host.api().ping();
         } catch (IOException e) {
+            polls.set(0);
             return Optional.of(String.valueOf(e.getMessage()));
         }
+        try {
+            if (polls.getAndIncrement() % POLLS_PER_LABEL_UPDATE == 0) {
+                labels = host.api().labels();
+                host.finished().retirePostponed();
+            }
+        } catch (IOException e) {
+            polls.set(0);
+            log.accept("cannot synchronize with the container engine: " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the labels that {@link #waitsFor} has last read. */
+    @Override
+    public Map<String, String> labels() {
+        return labels;
     }
 
     @Override
@@ -107,137 +137,119 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     }
 
     @Override
-    public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
-        HostEngine host = host();
-        TaskEngine engine = host.api();
+    public Optional<RunningTask> adopt(TaskOrder task) throws IOException, InterruptedException {
         try {
-            Optional<Container> before = engine.find(task.id());
-            if (before.isPresent() && before.get().pid() != 0) {
-                host.wiring().attach(before.get().id(), task.name(), task.network());
-                return new Running(host, task, before.get());
+            HostEngine host = host();
+            for (Container container : host.api().runs(task.id()).reversed()) {
+                Optional<ContainerState> state = host.finished().contains(container)
+                        ? Optional.empty()
+                        : host.api().inspect(container);
+                if (state.isPresent() && state.get().hasStarted()) {
+                    return Optional.of(adopt(host, task, container, state.get()));
+                }
             }
-            if (before.isPresent()) {
-                engine.remove(before.get().id());
+            return Optional.empty();
+        } catch (IOException e) {
+            throw unlessInterrupted(e);
+        }
+    }
+
+    private static RunningTask adopt(HostEngine host, TaskOrder task, Container container, ContainerState state)
+            throws IOException {
+        if (!state.isRunning()) {
+            return new RunningContainer(host, container, state, Wiring.Link.NONE, Optional.empty());
+        }
+        Optional<TaskHealthCheck> check = new Images(host.api()).healthCheck(state.image());
+        Wiring.Link link = OwnDnsLink.around(host.wiring().adopt(container, state.pid(), task), task);
+        return new RunningContainer(host, container, state, link, check);
+    }
+
+    @Override
+    public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
+        try {
+            HostEngine host = host();
+            int run = 0;
+            for (Container container : host.api().runs(task.id())) {
+                run = container.run() + 1;
+                Optional<ContainerState> state =
+                        container.isRetired() ? Optional.empty() : host.api().inspect(container);
+                if (state.isPresent() && state.get().isRunning()) {
+                    return adopt(host, task, container, state.get());
+                }
+                if (state.isPresent()) {
+                    host.finished().discard(container);
+                }
             }
-            engine.pull(task.spec().command().getFirst(), task.spec().round() > 0);
-            new SecretFiles(task.id()).write(task);
-            return new Running(host, task, engine.start(task, host.wiring()));
-        } catch (ClosedByInterruptException | InterruptedIOException e) {
-            var _ = Thread.interrupted();
+            return new ContainerLaunch(host, task, run).start(log);
+        } catch (IOException e) {
+            throw unlessInterrupted(e);
+        }
+    }
+
+    /** Returns the exception, unless an interrupt caused it by closing the connection to the engine. */
+    private static IOException unlessInterrupted(IOException e) throws InterruptedException {
+        if (Thread.interrupted()) {
             var interrupted = new InterruptedException("the task was canceled");
             interrupted.initCause(e);
             throw interrupted;
         }
+        return e;
+    }
+
+    @Override
+    public Optional<LogPage> logs(String task, LogQuery query) throws IOException {
+        TaskEngine engine = host().api();
+        NavigableMap<Integer, ContainerLog.Source> runs = logsOf(engine, task);
+        ChronoUnit resolution = engine.isPodman() ? ChronoUnit.SECONDS : ChronoUnit.NANOS;
+        return runs.isEmpty() ? Optional.empty() : Optional.of(new ContainerLog(runs, resolution).read(query));
     }
 
     @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        TaskEngine engine = host().api();
-        Optional<Container> container = engine.find(task);
-        return container.isEmpty()
+        NavigableMap<Integer, ContainerLog.Source> runs = logsOf(host().api(), task);
+        return runs.isEmpty()
                 ? TaskOutput.NOTHING
-                : engine.output(container.get().id(), position, lines, mostBytes);
+                : new ContainerOutput(runs.lastEntry().getValue(), mostBytes).read(position, lines);
+    }
+
+    private static NavigableMap<Integer, ContainerLog.Source> logsOf(TaskEngine engine, String task)
+            throws IOException {
+        var runs = new TreeMap<Integer, ContainerLog.Source>();
+        for (Container container : engine.runs(task)) {
+            if (container.hasLog()) {
+                runs.put(container.run(), parameter -> engine.log(container, parameter));
+            }
+        }
+        return runs;
     }
 
     @Override
     public void forget(String task) throws IOException {
-        new SecretFiles(task).remove();
-        TaskEngine engine = host().api();
-        Optional<Container> container = engine.find(task);
-        if (container.isPresent()) {
-            engine.remove(container.get().id());
+        HostEngine host = host();
+        host.removeFiles(task);
+        for (Container container : host.api().runs(task)) {
+            host.api().remove(container);
         }
     }
 
     @Override
     public void sweep(Set<String> wanted) throws IOException {
-        for (Container container : host().api().all()) {
-            if (!wanted.contains(container.task())) {
-                forget(container.task());
-            }
-        }
+        sweep(wanted, Set.of());
     }
 
-    private static final class Running implements RunningTask {
-        private final TaskEngine engine;
-        private final Wiring wiring;
-        private final String endpoint;
-        private final Container container;
-        private final CompletableFuture<Integer> ended = new CompletableFuture<>();
-
-        private volatile OverlayNetwork network;
-
-        Running(HostEngine host, TaskOrder task, Container container) {
-            this.engine = host.api();
-            this.wiring = host.wiring();
-            this.endpoint = task.name();
-            this.network = task.network();
-            this.container = container;
-            Thread.ofVirtual().name("dunlin-container").start(this::await);
-        }
-
-        /** Waits for the container to exit, retrying across restarts of the engine. */
-        private void await() {
-            while (!ended.isDone()) {
-                try {
-                    ended.complete(engine.await(container.id()));
-                } catch (IOException e) {
-                    awaitDaemon();
-                }
+    @Override
+    public void sweep(Set<String> wanted, Set<String> finished) throws IOException {
+        HostEngine host = host();
+        for (Container container : host.api().all()) {
+            if (wanted.contains(container.task())) {
+                continue;
             }
-        }
-
-        private void awaitDaemon() {
-            try {
-                var _ = ended.get(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                completeIfRemoved();
-            } catch (ExecutionException | InterruptedException e) {
-                ended.cancel(false);
+            if (!finished.contains(container.task())) {
+                host.api().remove(container);
+            } else if (!container.isRetired()) {
+                host.finished().discard(container);
             }
-        }
-
-        private void completeIfRemoved() {
-            try {
-                if (engine.find(container.task()).isEmpty()) {
-                    ended.complete(KILLED_EXIT_CODE); // the container was removed externally
-                }
-            } catch (IOException e) {
-                // the engine is still unavailable, and the container may still be running
-            }
-        }
-
-        @Override
-        public String endpoint() {
-            return endpoint;
-        }
-
-        @Override
-        public CompletableFuture<Integer> ended() {
-            return ended.copy();
-        }
-
-        @Override
-        public boolean listens(Set<Integer> ports) {
-            return ports.stream().allMatch(port -> NamespaceSockets.listens(container.pid(), port));
-        }
-
-        @Override
-        public boolean isIdle() {
-            return !NamespaceSockets.hasInboundConnections(container.pid());
-        }
-
-        @Override
-        public void returnTo(OverlayNetwork again) throws IOException {
-            network = again;
-            wiring.attach(container.id(), endpoint, again);
-        }
-
-        @Override
-        public void end(Duration grace) throws IOException {
-            engine.stop(container.id(), grace);
-            wiring.detach(endpoint, network);
-            new SecretFiles(container.task()).remove();
+            host.removeFiles(container.task());
         }
     }
 }

@@ -1,32 +1,16 @@
-package io.dunlin.runners.containers;
+package io.dunlin.runners.containers.logs;
 
-import java.io.EOFException;
+import io.dunlin.runners.containers.engine.Frames;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Reads the lines of a container's log from the engine's multiplexed stream, in bounded memory. Not thread-safe.
- *
- * <p>Each frame has an 8-byte header that starts with the stream type and ends with the payload length (Docker Engine
- * API, "Stream format"). The payload is one log entry: a timestamp, a space and the message. Container engines split a
- * long line into several entries, and only the last of them ends with a line break.
- */
+/** Joins the entries of a container's log into lines for {@link ContainerOutput}, in bounded memory. Not thread-safe. */
 final class LogLines {
     static final String TRUNCATED = " (line truncated)\n";
 
-    private static final int HEADER_LENGTH = 8;
-    private static final int LENGTH_OFFSET = 4;
-    private static final int ENGINE_ERROR = 3;
-
-    /** The maximum frame size, far above the 16 KiB at which Docker splits lines. */
-    private static final int MAX_FRAME = 1 << 20;
-
-    private final InputStream frames;
+    private final Frames frames;
     private final LogPosition start;
     private final int maxSize;
     private LogPosition position = LogPosition.START;
@@ -39,7 +23,7 @@ final class LogLines {
      * @param maxSize the {@link #size} at which a line is truncated
      */
     LogLines(InputStream frames, LogPosition start, int maxSize) {
-        this.frames = frames;
+        this.frames = new Frames(frames);
         this.start = start;
         this.maxSize = maxSize;
     }
@@ -85,48 +69,18 @@ final class LogLines {
     }
 
     private Optional<String> nextEntry() throws IOException {
-        for (Optional<String> frame = nextFrame(); frame.isPresent(); frame = nextFrame()) {
-            String[] parts = frame.get().split(" ", 2);
-            Instant stamp = timestamp(parts[0]);
+        for (Optional<LogEntry> entry = LogEntry.read(frames); entry.isPresent(); entry = LogEntry.read(frames)) {
+            Instant stamp = entry.get().time();
             entries++;
             position = position.after(stamp);
             boolean isNew = stamp.isAfter(start.time())
                     || (stamp.equals(start.time())
                             && (position.time().isAfter(stamp) || position.entries() > start.entries()));
             if (isNew) {
-                return Optional.of(parts.length == 2 ? parts[1] : "");
+                return entry.map(LogEntry::text);
             }
         }
         return Optional.empty();
-    }
-
-    private Optional<String> nextFrame() throws IOException {
-        byte[] header = frames.readNBytes(HEADER_LENGTH);
-        if (header.length == 0) {
-            return Optional.empty();
-        }
-        int length = header.length < HEADER_LENGTH ? 0 : ByteBuffer.wrap(header).getInt(LENGTH_OFFSET);
-        if (length < 0 || length > MAX_FRAME) {
-            throw new IOException(
-                    "invalid container log frame length of " + length + " bytes: expected at most " + MAX_FRAME);
-        }
-        byte[] payload = frames.readNBytes(length);
-        if (header.length < HEADER_LENGTH || payload.length < length) {
-            throw new EOFException("the container's log ends in the middle of a frame");
-        }
-        String text = new String(payload, StandardCharsets.UTF_8);
-        if (header[0] == ENGINE_ERROR) {
-            throw new IOException(text.strip());
-        }
-        return Optional.of(text);
-    }
-
-    private static Instant timestamp(String text) throws IOException {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeException e) {
-            throw new IOException("a container log entry is missing its timestamp", e);
-        }
     }
 
     /** Returns the log position after the most recently read line. */

@@ -1,4 +1,4 @@
-package io.dunlin.runners.containers;
+package io.dunlin.runners.containers.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,7 +25,7 @@ class ContainerOutputTest {
     private static final int LIMIT = 256 << 10;
 
     /** A log in the format of container engines, which split a long line into entries with the same timestamp. */
-    private static final class FakeLog implements ContainerOutput.Log {
+    private static final class FakeLog implements ContainerLog.Source {
         private static final int MAX_ENTRY = 16 << 10;
 
         private record Entry(Instant time, String text) {}

@@ -1,4 +1,4 @@
-package io.dunlin.runners.containers;
+package io.dunlin.runners.containers.logs;
 
 import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
@@ -8,9 +8,10 @@ import java.util.Optional;
 
 /**
  * Reads a size-limited part of a container's log, regardless of the log's total size. If output is omitted, a marker
- * line is inserted in its place.
+ * line is inserted in its place. This is the form of {@link io.dunlin.swarm.TaskRunner#output}, which managers of version
+ * 0.2.0 request; {@link ContainerLog} serves all other requests.
  */
-final class ContainerOutput {
+public final class ContainerOutput {
     static final String OMITTED = "(earlier output omitted: size limit reached)\n";
 
     /**
@@ -27,14 +28,7 @@ final class ContainerOutput {
      */
     private static final int MIN_SIZE = 128;
 
-    /** Provides access to a container's log through the Engine API. */
-    @FunctionalInterface
-    interface Log {
-        /** Opens the multiplexed log stream with the given query parameter, {@code tail=…} or {@code since=…}. */
-        InputStream open(String parameter) throws IOException;
-    }
-
-    private final Log log;
+    private final ContainerLog.Source log;
     private final int maxSize;
 
     /**
@@ -42,9 +36,19 @@ final class ContainerOutput {
      *
      * @param maxSize the maximum size of the text, as measured by {@link LogLines#size}
      */
-    ContainerOutput(Log log, int maxSize) {
+    public ContainerOutput(ContainerLog.Source log, int maxSize) {
         this.log = log;
         this.maxSize = Math.max(MIN_SIZE, maxSize);
+    }
+
+    /**
+     * Returns part of the log.
+     *
+     * @param position the position from an earlier call, or empty to read the last lines
+     * @param lines the number of lines to return if no position is given
+     */
+    public TaskOutput read(String position, int lines) throws IOException {
+        return position.isEmpty() ? last(lines) : after(LogPosition.parse(position));
     }
 
     /**

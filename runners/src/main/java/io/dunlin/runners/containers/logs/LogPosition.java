@@ -1,4 +1,4 @@
-package io.dunlin.runners.containers;
+package io.dunlin.runners.containers.logs;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,0 +1,104 @@
+package io.dunlin.runners.containers;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.runners.containers.engine.Container;
+import io.dunlin.runners.containers.engine.ContainerState;
+import io.dunlin.runners.containers.engine.Images;
+import io.dunlin.runners.containers.engine.TaskEngine;
+import io.dunlin.runners.programs.SecretFiles;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskHealthCheck;
+import io.dunlin.swarm.TaskOrder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/** Starts one run of a task. If a step fails, the earlier steps are undone. Used once. */
+final class ContainerLaunch {
+    private final HostEngine host;
+    private final TaskEngine engine;
+    private final TaskOrder task;
+    private final int run;
+    private final Deque<Closeable> undo = new ArrayDeque<>();
+
+    ContainerLaunch(HostEngine host, TaskOrder task, int run) {
+        this.host = host;
+        this.engine = host.api();
+        this.task = task;
+        this.run = run;
+    }
+
+    /**
+     * Starts the container. An interrupt cancels only the steps before its creation, and otherwise stays pending: the
+     * engine completes a request even if the connection is closed, which would leave the container unsupervised.
+     */
+    RunningTask start(Consumer<String> log) throws IOException {
+        ObjectNode config = ContainerConfig.of(task, run, engine.isPodman());
+        new Images(engine).provide(task, log);
+        try {
+            undo.push(() -> host.removeFiles(task.id()));
+            new SecretFiles(task.id()).write(task);
+            return launchUninterruptibly(config);
+        } catch (IOException | RuntimeException e) {
+            boolean wasInterrupted = Thread.interrupted();
+            for (Closeable step : undo) {
+                try {
+                    step.close();
+                } catch (IOException | RuntimeException failure) {
+                    log.accept("cannot clean up after the failed start of task " + task.name() + ": "
+                            + failure.getMessage());
+                }
+            }
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+            throw e;
+        }
+    }
+
+    private RunningTask launchUninterruptibly(ObjectNode config) throws IOException {
+        var result = new CompletableFuture<RunningTask>();
+        Thread.ofVirtual().name("dunlin-container-start").start(() -> {
+            try {
+                result.complete(launch(config));
+            } catch (IOException | RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        });
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            switch (e.getCause()) {
+                case IOException cause -> throw cause;
+                case RuntimeException cause -> throw cause;
+                case null, default -> throw e;
+            }
+        }
+    }
+
+    private RunningTask launch(ObjectNode config) throws IOException {
+        ObjectNode hostConfig = config.withObjectProperty("HostConfig");
+        undo.push(() -> engine.removeVolumes(task.id(), run));
+        new ContainerMounts(engine, task, run).addTo(hostConfig);
+        host.wiring().describe(task, hostConfig);
+        Container container = engine.create(task.name(), task.id(), run, config);
+        undo.push(() -> host.finished().discard(container));
+        Optional<TaskHealthCheck> check =
+                new Images(engine).healthCheck(state(container).image());
+        Wiring.Link link = OwnDnsLink.around(host.wiring().attach(container, task), task);
+        undo.push(link::close);
+        engine.start(container);
+        return new RunningContainer(host, container, state(container), link, check);
+    }
+
+    private ContainerState state(Container container) throws IOException {
+        return engine.inspect(container)
+                .orElseThrow(
+                        () -> new IOException("container " + container.name() + " was removed while it was starting"));
+    }
+}

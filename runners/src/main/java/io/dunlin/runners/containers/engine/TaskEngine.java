@@ -1,0 +1,250 @@
+package io.dunlin.runners.containers.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.docker.engine.EngineException;
+import io.dunlin.swarm.TaskMount;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Engine API calls for the containers and volumes of tasks. Thread-safe; all calls block.
+ *
+ * @param isPodman whether the engine is Podman, which implements most of Docker's API
+ */
+public record TaskEngine(EngineClient client, boolean isPodman) {
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The timeout for creating or starting a container, which may copy an image's files into a volume. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+
+    /** A password among the options of a volume, which an engine quotes when the mount fails. */
+    private static final Pattern PASSWORD = Pattern.compile("(?i)\\b(pass|password|secret)=[^,\\s]*");
+
+    public static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    /** Returns a {@code filters} query parameter that requires all the given values. */
+    public static String filter(String key, String... values) {
+        ObjectNode filters = object();
+        List.of(values).forEach(filters.putArray(key)::add);
+        return "filters=" + encoded(filters.toString());
+    }
+
+    /** Throws unless the engine responds promptly. */
+    public void ping() throws IOException {
+        client.open("/_ping", PING_TIMEOUT).close();
+    }
+
+    /** Returns the labels of the Docker daemon. Podman has none. */
+    public Map<String, String> labels() throws IOException {
+        var labels = new TreeMap<String, String>();
+        if (!isPodman) {
+            for (JsonNode label : client.get("/info", PING_TIMEOUT).path("Labels")) {
+                String[] pair = label.asText().split("=", 2);
+                labels.put(pair[0], pair.length < 2 ? "" : pair[1]);
+            }
+        }
+        return Map.copyOf(labels);
+    }
+
+    // ------------------------------------------------------------------ containers
+
+    /** Lists the containers of all tasks, including those that have exited. */
+    public List<Container> all() throws IOException {
+        return labelled(Container.TASK_LABEL);
+    }
+
+    /** Lists the containers of a task, from the first run to the last. */
+    public List<Container> runs(String task) throws IOException {
+        return labelled(Container.TASK_LABEL + "=" + task);
+    }
+
+    private List<Container> labelled(String label) throws IOException {
+        var all = new ArrayList<Container>();
+        for (JsonNode each : client.get("/containers/json?all=1&" + filter("label", label), REQUEST_TIMEOUT)) {
+            all.add(new Container(
+                    each.path("Id").asText(),
+                    each.path("Names").path(0).asText().replaceFirst("^/", ""),
+                    each.path("Labels").path(Container.TASK_LABEL).asText(),
+                    each.path("Labels").path(Container.RUN_LABEL).asInt(),
+                    each.path("Created").asLong(),
+                    each.path("State").asText()));
+        }
+        all.sort(Comparator.comparingInt(Container::run).thenComparingLong(Container::created));
+        return all;
+    }
+
+    /** Returns the state of a container, or empty if it has been removed. */
+    public Optional<ContainerState> inspect(Container container) throws IOException {
+        return ifKnown(() -> ContainerState.of(client.get(path(container) + "/json", REQUEST_TIMEOUT)));
+    }
+
+    /** Creates the container of a run, without starting it. */
+    public Container create(String name, String task, int run, ObjectNode config) throws IOException {
+        JsonNode created = post("cannot create the container", "/containers/create?name=" + encoded(name), config);
+        return new Container(created.path("Id").asText(), name, task, run, 0, "created");
+    }
+
+    /**
+     * Creates a Podman container's namespaces, if necessary, without starting its program (podman-init(1)). Returns the
+     * PID of the container's main process.
+     */
+    public long initialize(Container container) throws IOException {
+        if (pid(container) == 0) {
+            var _ = post("cannot start the container", "/v4.0.0/libpod" + path(container) + "/init", null);
+        }
+        return pid(container);
+    }
+
+    private long pid(Container container) throws IOException {
+        return inspect(container).map(ContainerState::pid).orElse(0L);
+    }
+
+    public void start(Container container) throws IOException {
+        var _ = post("cannot start the container", path(container) + "/start", null);
+    }
+
+    /** Waits for a container to exit and returns its exit code, or empty if the container has been removed. */
+    public Optional<Integer> await(Container container) throws IOException {
+        return ifKnown(() -> {
+            JsonNode status =
+                    client.post(path(container) + "/wait", null, NO_TIMEOUT).path("StatusCode");
+            if (!status.isInt()) {
+                throw new IOException("the container engine stopped; the container may still be running");
+            }
+            return status.asInt();
+        });
+    }
+
+    /** Stops a container if it is running. Its log remains until the container is removed. */
+    public void stop(Container container, Duration grace) throws IOException {
+        var _ = ifKnown(
+                () -> client.post(path(container) + "/stop?t=" + grace.toSeconds(), null, grace.plus(REQUEST_TIMEOUT)));
+    }
+
+    /** Marks a stopped container as {@linkplain Container retired}, which frees its name for the next run. */
+    public void retire(Container container) throws IOException {
+        String name = container.retiredName();
+        if (runs(container.task()).stream().anyMatch(each -> each.id().equals(container.id()) && !each.isRetired())) {
+            var _ = ifKnown(
+                    () -> client.post(path(container) + "/rename?name=" + encoded(name), null, REQUEST_TIMEOUT));
+        }
+    }
+
+    /** Removes a container with its log and its anonymous volumes, even if it is running. */
+    public void remove(Container container) throws IOException {
+        delete(path(container) + "?force=1&v=1");
+        removeVolumes(container.task(), container.run());
+    }
+
+    /** Opens a container's log as a stream of {@link Frames}, each with a timestamp. A removed container has none. */
+    public InputStream log(Container container, String parameter) throws IOException {
+        String log = path(container) + "/logs?stdout=1&stderr=1&timestamps=1&" + parameter;
+        try {
+            return client.open(log, REQUEST_TIMEOUT);
+        } catch (EngineException e) {
+            if (e.isUnknown() || e.isConflict()) { // A conflict means that the container is being removed.
+                return InputStream.nullInputStream();
+            }
+            throw new IOException("the container engine cannot read the log: " + e.reason(), e);
+        }
+    }
+
+    // ------------------------------------------------------------------ volumes
+
+    /** Creates the volume for a mount, unless it exists. */
+    public void createVolume(String name, TaskMount mount, Map<String, String> ownLabels) throws IOException {
+        ObjectNode volume = object().put("Name", name);
+        mount.driver().ifPresent(driver -> volume.put("Driver", driver));
+        mount.driverOptions().forEach(volume.putObject("DriverOpts")::put);
+        ObjectNode labels = volume.putObject("Labels");
+        mount.labels().forEach(labels::put);
+        ownLabels.forEach(labels::put);
+        String driver = post("cannot create volume " + name, "/volumes/create", volume)
+                .path("Driver")
+                .asText();
+        if (!driver.equals(mount.driver().orElse(driver))) {
+            throw new IOException("volume " + name + " exists with the driver " + driver + " instead of "
+                    + mount.driver().orElseThrow() + ": remove the volume, or use another name");
+        }
+    }
+
+    /** Removes the volumes that stand in for the anonymous volumes of a run with Podman. */
+    public void removeVolumes(String task, int run) throws IOException {
+        if (isPodman) {
+            // The run is compared here, because Podman 4 lists the volumes that match any one of several labels.
+            String volumes = "/volumes?" + filter("label", Container.TASK_LABEL + "=" + task);
+            for (JsonNode volume : client.get(volumes, REQUEST_TIMEOUT).path("Volumes")) {
+                if (volume.path("Labels").path(Container.RUN_LABEL).asInt(-1) == run) {
+                    delete("/volumes/" + encoded(volume.path("Name").asText()));
+                }
+            }
+        }
+    }
+
+    // ------------------------------------------------------------------ requests
+
+    static String path(Container container) {
+        return "/containers/" + container.id();
+    }
+
+    /** Sends a request whose error message the user sees as the task's status. */
+    private JsonNode post(String failure, String path, @Nullable ObjectNode body) throws IOException {
+        String reason;
+        try {
+            return client.post(path, body, START_TIMEOUT);
+        } catch (EngineException e) {
+            reason = PASSWORD.matcher(e.reason()).replaceAll("$1=***");
+        }
+        throw new IOException(failure + ": " + reason); // The cause is omitted because it may contain the password.
+    }
+
+    private void delete(String path) throws IOException {
+        try {
+            client.delete(path, REQUEST_TIMEOUT);
+        } catch (EngineException e) {
+            if (!e.isUnknown() && !e.isConflict()) { // A conflict means that the removal is already in progress.
+                throw e;
+            }
+        }
+    }
+
+    @FunctionalInterface
+    interface Request<T> {
+        T send() throws IOException;
+    }
+
+    /** Sends a request, and returns empty if the engine does not know the object. */
+    static <T> Optional<T> ifKnown(Request<T> request) throws IOException {
+        try {
+            return Optional.of(request.send());
+        } catch (EngineException e) {
+            if (e.isUnknown()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.runners.containers.logs;
+
+import org.jspecify.annotations.NullMarked;
