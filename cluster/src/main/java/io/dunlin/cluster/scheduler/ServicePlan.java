@@ -300,7 +300,7 @@ final class ServicePlan {
     private boolean hasNeverRun(TaskEntry task) {
         return round.state.isExtended()
                 && inspector.isCurrent(task)
-                && task.phase() == io.dunlin.cluster.state.TaskPhase.ASSIGNED
+                && !task.hasStarted()
                 && inspector
                         .node(task)
                         .filter(node -> node.level() >= ClusterState.EXTENDED_LEVEL)
