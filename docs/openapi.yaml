@@ -174,6 +174,38 @@ paths:
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object, properties: {tasks: {type: array, items: {$ref: '#/components/schemas/Output'}}}}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /log-sources:
+    post:
+      summary: "Lists the current and finished tasks of a service, or finds one task, to read their logs"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                network: {type: string}
+                name: {type: string, description: "A service, or else a task ID or a unique prefix of one"}
+      responses:
+        '200': {description: "The tasks, by slot and then oldest first", content: {application/json: {schema: {$ref: '#/components/schemas/LogSources'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /log-page:
+    post:
+      summary: "Returns a page of a task's log"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [task]
+              properties:
+                task: {type: string, description: The task ID}
+                cursor: {type: string, description: The cursor of the previous page}
+                tail: {type: integer, description: "Without a cursor, the number of lines before the end at which to start. Default: all"}
+                since: {type: string, description: "Omits older lines: an RFC 3339 time, a Unix time, or a duration such as 10m"}
+      responses:
+        '200': {description: "The page, or the reason why the task's node cannot provide it", content: {application/json: {schema: {$ref: '#/components/schemas/LogPage'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /secrets:
     get:
       summary: "Lists the swarm's secrets, or only the given one"
@@ -731,6 +763,36 @@ components:
         failures: {type: integer}
         exitCode: {type: integer, description: "Null if the task has not exited"}
         upToDate: {type: boolean}
+    LogSources:
+      type: object
+      properties:
+        service: {type: string, description: The service ID}
+        singleTask: {type: boolean, description: Whether the request named a task}
+        tasks:
+          type: array
+          items:
+            type: object
+            properties:
+              id: {type: string}
+              name: {type: string}
+              node: {type: string}
+              finished: {type: boolean}
+              nodeUp: {type: boolean}
+    LogPage:
+      type: object
+      properties:
+        lines:
+          type: array
+          items:
+            type: object
+            properties:
+              time: {type: string, description: "RFC 3339, or empty if the time was not recorded"}
+              stream: {type: string, enum: [stdout, stderr]}
+              text: {type: string, description: "Includes the line break. Without one, the text continues in the next line of the same stream"}
+        cursor: {type: string}
+        more: {type: boolean, description: Whether the next page already has lines}
+        failure: {type: string, description: "Why the log cannot be read, or empty"}
+        timedOut: {type: boolean, description: Whether the task's node did not respond}
     Output:
       type: object
       properties:

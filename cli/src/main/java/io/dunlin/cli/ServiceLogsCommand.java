@@ -1,77 +1,162 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.LogText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
+import io.dunlin.daemon.api.spec.LogTimes;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Clock;
+import java.time.ZoneId;
 import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code overlay-node service logs}: prints the output of a service's tasks on all nodes. */
 @Command(
         name = "logs",
-        description = "Show the logs of a service's tasks on all nodes.",
-        footer = {"  overlay-node service logs web", "  overlay-node service logs --tail 20 --follow web"})
-final class ServiceLogsCommand extends ServiceCommand.SingleServiceCommand {
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final int MAX_LINES = 10_000;
+        description = "Show the logs of a service's current and finished tasks, or of one task.",
+        footer = {
+            "  overlay-node service logs web",
+            "  overlay-node service logs --tail 20 --follow web",
+            "  overlay-node service logs --since 10m --timestamps web",
+            "  overlay-node service logs --raw k3a9x2    # one task, by the start of its ID"
+        })
+final class ServiceLogsCommand implements Callable<Integer> {
+    /** The most lines per task in a snapshot. */
+    private static final int MAX_SNAPSHOT_LINES = 10_000;
+
+    @Parameters(index = "0", paramLabel = "SERVICE|TASK", description = "The service name, or a task ID.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String name;
 
     @Option(
             names = {"--tail", "-n"},
             paramLabel = "LINES",
-            description = "Show only the last LINES lines of each task. Default: all retained lines, up to 10000.")
-    private @Nullable Integer lines;
+            description = "Show only the last LINES lines of each task. Default: all.")
+    private String tail = "all";
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Show only the lines since a time (2026-03-01T12:00:00Z) or a duration ago (10m).")
+    private @Nullable String since;
 
     @Option(
             names = {"--follow", "-f"},
             description = "Follow the logs until Ctrl-C.")
     private boolean follows;
 
-    private final Map<String, String> positions = new HashMap<>();
-    private boolean isIncomplete;
+    @Option(
+            names = {"--timestamps", "-t"},
+            description = "Show the time of each line.")
+    private boolean hasTimestamps;
+
+    @Option(names = "--raw", description = "Print the lines unchanged, without the task's name.")
+    private boolean isRaw;
+
+    @Option(names = "--json", description = "Print the last 256 KiB of each current task's log as one JSON object.")
+    private boolean json;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Mixin
+    private NetworkOption network = new NetworkOption();
+
+    @Mixin
+    private ControlOptions nodeOptions = new ControlOptions();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
 
     @Override
-    void validate() {
-        if (lines != null && (lines < 0 || lines > MAX_LINES)) {
-            throw new BadInput("invalid --tail " + lines + ": expected 0 to " + MAX_LINES);
+    public Integer call() throws IOException {
+        var selection = new LogReader.Selection(network.value(), name, lines(), sinceTime(), follows);
+        boolean fitsSnapshot = since == null && !hasTimestamps && !isRaw && format.value() == null;
+        if (json && !fitsSnapshot) {
+            throw new BadInput("--json cannot be combined with --since, --timestamps, --raw or --format:"
+                    + " use --format json instead");
         }
-    }
-
-    @Override
-    Output execute(ControlClient node) throws IOException {
-        OutputReply output = node.send(new GetTaskOutput(network(), service(), lines, positions));
-        var text = new ArrayList<String>();
-        for (OutputReply.Output task : output.tasks()) {
-            List<String> own = task.text().lines().toList();
-            own.forEach(line -> text.add(task.name() + "@" + task.node() + " | " + line));
-            if (!task.position().isEmpty()) {
-                positions.put(task.id(), task.position());
-            } else if (!task.text().isEmpty() && !task.node().isEmpty()) {
-                // Real log output always comes with a log position to resume from, so text without a position is an
-                // error message.
-                isIncomplete = true;
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            return printSnapshots(selection.tail(), out);
+        }
+        LogPrinter.Format lineFormat = format.value() == FormatOption.Format.JSON
+                ? (task, line) -> JsonText.line(LogText.object(task, line))
+                : new LogText(hasTimestamps, isRaw)::format;
+        var printer = new LogPrinter(out, spec.commandLine().getErr(), lineFormat);
+        try (var node = ControlClient.connect(nodeOptions.socket())) {
+            return new LogReader(node::sendAndWait, node::sendAndWait, selection, printer).read()
+                    ? ExitCode.OK
+                    : ExitCode.FAILED;
+        } catch (BadInput e) {
+            // After an upgrade of the package, the node may still be running version 0.2.0.
+            if (fitsSnapshot && String.valueOf(e.getMessage()).contains("unknown request \"log-sources\"")) {
+                return printSnapshots(selection.tail(), out);
             }
+            throw e;
         }
-        return new Output(output, output.tasks(), text);
     }
 
-    @Override
-    int exitCode() {
-        return isIncomplete && !follows ? ExitCode.FAILED : ExitCode.OK;
+    private @Nullable Integer lines() {
+        if (tail.equals("all")) {
+            return null;
+        }
+        if (!tail.matches("\\+?\\d{1,9}")) {
+            throw new BadInput("invalid --tail " + tail + ": expected a number of lines, or all");
+        }
+        int lines = Integer.parseInt(tail);
+        if (json && lines > MAX_SNAPSHOT_LINES) {
+            throw new BadInput("invalid --tail " + lines + ": expected 0 to " + MAX_SNAPSHOT_LINES);
+        }
+        return lines;
     }
 
-    @Override
-    boolean shouldRepeat(PrintWriter out) {
-        out.flush();
-        return follows && pause(POLL_INTERVAL);
+    /** Resolves {@code --since} once, so that a duration does not move while the logs are read. */
+    private @Nullable String sinceTime() {
+        try {
+            return since == null ? null : LogTimes.format(LogTimes.parse(since, Clock.system(ZoneId.systemDefault())));
+        } catch (IllegalArgumentException e) {
+            throw new BadInput("invalid --since " + e.getMessage(), e);
+        }
+    }
+
+    /** Prints the end of each task's log with the request of version 0.2.0, and repeats that to follow the logs. */
+    private int printSnapshots(@Nullable Integer lines, PrintWriter out) throws IOException {
+        var positions = new HashMap<String, String>();
+        boolean isComplete = true;
+        do {
+            OutputReply reply;
+            try (var node = ControlClient.connect(nodeOptions.socket())) {
+                reply = node.send(new GetTaskOutput(network.value(), name, lines, positions));
+            }
+            if (json) {
+                out.println(JsonText.indented(reply));
+            }
+            for (OutputReply.Output task : reply.tasks()) {
+                if (!json) {
+                    String prefix = task.name() + "@" + task.node() + " | ";
+                    task.text().lines().forEach(line -> out.println(PrintableText.of(prefix + line)));
+                }
+                if (!task.position().isEmpty()) {
+                    positions.put(task.id(), task.position());
+                } else if (!task.text().isEmpty()) {
+                    isComplete = false; // Output always comes with a position, so this text is an error message.
+                }
+            }
+        } while (follows && !out.checkError() && ClientCommand.pause(LogReader.POLL_INTERVAL));
+        return isComplete || follows ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -61,7 +61,10 @@ class TaskCommandTest {
             scale | web=-1 | invalid argument "web=-1": expected SERVICE=COUNT, such as web=5
             update | web | nothing to update: specify --publish-add, --publish-rm, --image or another option
             update | --args='a web | unterminated quote ' in: 'a
-            logs | --tail 10001 web | invalid --tail 10001: expected 0 to 10000
+            logs | --json --tail 10001 web | invalid --tail 10001: expected 0 to 10000
+            logs | --tail=-1 web | invalid --tail -1: expected a number of lines, or all
+            logs | --since yesterday web | invalid --since "yesterday": expected a duration of up to 8760h such as 10m, a time such as 2026-03-01T12:00:00Z, or a Unix time
+            logs | --json -t web | --json cannot be combined with --since, --timestamps, --raw or --format: use --format json instead
             """, quoteCharacter = '`')
     void anInvalidTaskIsRejectedBeforeContactingANode(String command, String arguments, String reason) {
         var err = new StringWriter();

@@ -9,6 +9,8 @@ import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.LogRequests.GetLogPage;
+import io.dunlin.daemon.api.request.LogRequests.ListLogSources;
 import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
 import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
 import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
@@ -165,12 +167,15 @@ public final class Routes {
 
     private static List<Route> swarmResources(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
         var tasks = new TaskHandler(swarm);
+        var logs = new LogHandler(swarm);
         var secrets = new SecretHandler(swarm);
         var configs = new ConfigHandler(swarm);
         var members = new MemberHandler(swarm, problems);
         return rejectingConflicts(
                 Route.of(ListTasks.class, tasks::list),
-                Route.of(GetTaskOutput.class, tasks::output),
+                Route.of(GetTaskOutput.class, logs::output),
+                Route.of(ListLogSources.class, logs::sources),
+                Route.of(GetLogPage.class, logs::page),
                 Route.of(ListSecrets.class, secrets::list),
                 Route.of(CreateSecret.class, secrets::create),
                 Route.of(RemoveSecret.class, secrets::remove),

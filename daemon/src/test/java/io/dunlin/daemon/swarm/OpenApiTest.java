@@ -20,6 +20,7 @@ import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.ConfigRequests;
 import io.dunlin.daemon.api.request.EndpointRequests;
+import io.dunlin.daemon.api.request.LogRequests;
 import io.dunlin.daemon.api.request.MemberRequests;
 import io.dunlin.daemon.api.request.NetworkRequests;
 import io.dunlin.daemon.api.request.NodeRequests;
@@ -102,6 +103,7 @@ class OpenApiTest extends NodeUnderControl {
                         NetworkRequests.class,
                         EndpointRequests.class,
                         ServiceRequests.class,
+                        LogRequests.class,
                         SecretRequests.class,
                         ConfigRequests.class,
                         MemberRequests.class,

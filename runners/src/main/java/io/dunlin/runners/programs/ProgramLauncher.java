@@ -61,9 +61,13 @@ record ProgramLauncher(
             shift; exec "$@"
             """;
 
-    /** Bind-mounts a file or directory read-only. The mount is visible only in the task's mount namespace. */
+    /**
+     * Bind-mounts a file or directory read-only. The mount is visible only in the task's mount namespace. It replaces the
+     * file that {@code ip netns exec} has mounted at the target, because a mount on top of that file would vanish when
+     * the node deletes the file at shutdown.
+     */
     private static final String BIND = """
-            [ ! -d "$1" ] || mkdir -p -m 755 "$2"
+            if [ -d "$1" ]; then mkdir -p -m 755 "$2"; else umount -n "$2" 2>/dev/null; fi
             mount --bind -o ro "$1" "$2" || exit 125
             shift 2; exec "$@"
             """;
@@ -87,12 +91,13 @@ record ProgramLauncher(
     /**
      * The shell script that runs the program and writes its exit code to a file. The file is needed because a restarted
      * node is not the program's parent and cannot wait for it. The trap keeps the shell alive when the whole session is
-     * signaled; the program does not inherit the trap.
+     * signaled; the program does not inherit the trap. The shell's own messages, such as "Terminated", are discarded.
      */
     private static final String SUPERVISE = """
             status=$1; shift
             trap : HUP INT QUIT TERM USR1 USR2
-            ("$@")
+            exec 3>&2 2>/dev/null
+            (exec "$@" 2>&3 3>&-)
             echo $? > "$status.new" && mv "$status.new" "$status"
             """;
 

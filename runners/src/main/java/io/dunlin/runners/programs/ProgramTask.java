@@ -103,6 +103,11 @@ final class ProgramTask implements RunningTask {
     }
 
     @Override
+    public boolean listensUdp(int port) {
+        return NamespaceSockets.listensUdp(leader.pid(), port);
+    }
+
+    @Override
     public boolean isIdle() {
         return !NamespaceSockets.hasInboundConnections(leader.pid());
     }

@@ -233,6 +233,11 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public void sweep(Set<String> wanted) throws IOException {
+        sweep(wanted, Set.of());
+    }
+
+    @Override
+    public void sweep(Set<String> wanted, Set<String> finished) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
         }
@@ -243,8 +248,12 @@ public record Programs(Path directory) implements TaskRunner {
                     .toList();
         }
         for (String task : stale) {
-            clean(task);
-            files(task).remove();
+            if (!finished.contains(task)) {
+                clean(task);
+                files(task).remove();
+            } else if (files(task).started().isPresent() || Files.exists(NAMESPACES.resolve(NAMESPACE + task))) {
+                clean(task);
+            }
         }
     }
 

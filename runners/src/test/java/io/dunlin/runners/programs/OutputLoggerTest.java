@@ -3,15 +3,19 @@ package io.dunlin.runners.programs;
 import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
+import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -121,6 +125,49 @@ class OutputLoggerTest {
         assertThat(followed.toString().equals(lines(0, 50_000))).isTrue();
         assertThat(files.output()).as("the first segment").doesNotExist();
         assertThat(size(files)).isLessThanOrEqualTo(BUDGET.maxShare());
+    }
+
+    @Test
+    void eachLineGetsTheTimeAtWhichItWasWritten() throws Exception {
+        assumeTrue(OutputLogger.canAddTimestamps(), "this host lacks logger of util-linux, or stdbuf");
+        addsTimestamps = true;
+        TaskFiles files = task("a");
+        Process logger = logger(files);
+        var log = new OutputLog(new OutputFile(files.output()));
+        for (String text : List.of("first", "", "  <3>a\0b é\r", "x".repeat(10_000))) {
+            Instant before = Instant.now().truncatedTo(ChronoUnit.MICROS);
+            print(logger, text + "\n");
+            String expected = text.replace('\0', ' ') + "\n";
+            await(() -> "the line is held back", () -> read(files, "", 1).text().equals(expected));
+            Instant after = Instant.now();
+            assertThat(log.page(LogQuery.ALL.tail(1)).orElseThrow().lines())
+                    .singleElement()
+                    .satisfies(line -> assertThat(line.time()).isBetween(before, after));
+        }
+        print(logger, lines(0, 20_000) + "last");
+        finish(logger);
+        assertThat(size(files)).isBetween(BUDGET.maxShare() / 4, BUDGET.maxShare());
+        assertThat(read(files, "", 2).text()).isEqualTo("line 19999\nlast\n");
+    }
+
+    @Test
+    void aRunningLoggerContinuesInASegmentThatTheNodeHasTrimmed() throws Exception {
+        TaskFiles files = task("a");
+        Process logger = logger(files);
+        print(logger, lines(0, 5000));
+        await(() -> "the lines are held back", () -> read(files, "", 1).text().equals("line 4999\n"));
+        String position = read(files, "", 1).position();
+        new OutputFile(files.output()).trim(8 * KIB);
+        print(logger, lines(5000, 12_000));
+        finish(logger);
+
+        var followed = new StringBuilder();
+        for (TaskOutput next = read(files, position, 0);
+                !next.text().isEmpty();
+                next = read(files, next.position(), 0)) {
+            followed.append(next.text());
+        }
+        assertThat(followed.toString().equals(lines(5000, 12_000))).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
@@ -11,6 +12,8 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.tasks.LogRequest;
 import io.dunlin.swarm.tasks.OutputRequest;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +40,7 @@ record ManagedLogs(ClusterMember member) {
             return plainPage(manager, task, query.cursor().substring(PLAIN_CURSOR.length()), query);
         }
         var request = new LogRequest(id, query);
-        byte[] response = manager.queryNode(task.node(), request.toBytes(), TIMEOUT);
+        byte[] response = query(manager, task, request.toBytes());
         boolean isOldNode = LogRequest.isJson(response);
         if (response.length > 0 && !isOldNode) {
             return request.page(response);
@@ -61,13 +64,31 @@ record ManagedLogs(ClusterMember member) {
     }
 
     private static Optional<TaskEntry> find(ClusterState state, String id) {
-        return state.tasks().stream().filter(task -> task.id().equals(id)).findFirst();
+        return Stream.concat(state.tasks().stream(), state.history().stream())
+                .filter(task -> task.id().equals(id))
+                .findFirst();
     }
 
     private static TaskOutput output(ClusterStore manager, TaskEntry task, String position, int lines, int maxBytes)
             throws IOException {
         byte[] request = new OutputRequest(task.id(), position, lines, maxBytes).toBytes();
-        return OutputRequest.response(manager.queryNode(task.node(), request, TIMEOUT));
+        return OutputRequest.response(query(manager, task, request));
+    }
+
+    /** Sends a request to the task's node, and throws {@link SocketTimeoutException} if there is no response. */
+    private static byte[] query(ClusterStore manager, TaskEntry task, byte[] request) throws IOException {
+        try {
+            return manager.queryNode(task.node(), request, TIMEOUT);
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            String node = manager.read(state -> state.node(task.node()))
+                    .map(NodeEntry::name)
+                    .orElse(task.node());
+            var timeout = new SocketTimeoutException("node " + node + " did not respond in time");
+            timeout.initCause(e);
+            throw timeout;
+        }
     }
 
     private static LogPage plainPage(ClusterStore manager, TaskEntry task, String position, LogQuery query)

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.runners.output;
+
+import org.jspecify.annotations.NullMarked;
