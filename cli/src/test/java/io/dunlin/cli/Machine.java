@@ -74,11 +74,11 @@ final class Machine {
         }
     }
 
-    private Path socket() {
+    Path socket() {
         return disk.resolve("dunlin").resolve(name + ".sock");
     }
 
-    private static boolean succeeds(String... arguments) {
+    static boolean succeeds(String... arguments) {
         var silent = new PrintWriter(new StringWriter());
         return Main.run(silent, silent, arguments) == 0;
     }

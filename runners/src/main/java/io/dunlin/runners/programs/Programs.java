@@ -1,9 +1,6 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.node.Endpoint;
-import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.WorkloadEndpoints;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
@@ -147,12 +144,6 @@ public record Programs(Path directory) implements TaskRunner {
                 task.spec().stopSignal().orElse("TERM"),
                 files(task.id()),
                 () -> clean(task.id()));
-    }
-
-    /** Attaches a task's endpoint, with a gateway for external traffic unless the network is internal. */
-    public static Endpoint attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
-        return network.attach(
-                endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
     }
 
     private SessionLeader launch(TaskOrder task, WorkloadEndpoints endpoints) throws IOException {

@@ -1,0 +1,69 @@
+package io.dunlin.swarm;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.LogPage.Line;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests {@link Swarm#logs} with a runner that was written for version 0.2.0, and so provides only plain text. */
+class MemoryLogsTest {
+    private static final class PlainRunner implements TaskRunner {
+        @Override
+        public String kind() {
+            return "plain";
+        }
+
+        @Override
+        public RunningTask start(TaskOrder task) throws IOException {
+            throw new IOException("only the log matters");
+        }
+
+        @Override
+        public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
+            return switch (position) {
+                case "" -> new TaskOutput("last " + lines + "\nincomplete", "1");
+                case "1" -> new TaskOutput(" line\n", "2");
+                default -> throw new IOException("the disk is gone");
+            };
+        }
+    }
+
+    private static List<SwarmTask> tasks(Swarm swarm) {
+        try {
+            return swarm.tasks(null, "web");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void plainTextBecomesLinesWithoutATime() throws IOException {
+        try (var memory = MemorySwarm.start().runs(new PlainRunner())) {
+            Swarm swarm = memory.manager("h1").swarm();
+            swarm.createNetwork(SwarmNetworkSpec.named("backend"));
+            swarm.createService(
+                    "backend", ServiceSpec.named("web"), List.of(), TaskSpec.of("plain", "x"), Replicas.of(1));
+            await(() -> "there is no task", () -> !tasks(swarm).isEmpty());
+            String task = tasks(swarm).getFirst().id();
+
+            LogPage first = swarm.logs(task, LogQuery.ALL.tail(7));
+            assertThat(first.lines())
+                    .containsExactly(
+                            new Line(Instant.EPOCH, false, "last 7\n"), new Line(Instant.EPOCH, false, "incomplete"));
+            LogPage second = swarm.logs(task, LogQuery.ALL.after(first.cursor()));
+            assertThat(second.lines()).containsExactly(new Line(Instant.EPOCH, false, " line\n"));
+            assertThatIOException()
+                    .isThrownBy(() -> swarm.logs(task, LogQuery.ALL.after(second.cursor())))
+                    .withMessage("cannot read the task's output: the disk is gone");
+            assertThatIllegalStateException().isThrownBy(() -> swarm.logs("unknown", LogQuery.ALL));
+        }
+    }
+}
