@@ -135,7 +135,7 @@ public final class MemorySwarm implements AutoCloseable {
                 membership,
                 node,
                 (overlay, reconciler, agent) -> new SwarmAgent(part, host, overlay, reconciler, agent),
-                new SwarmAgent.Settings(runners, false, _ -> {}));
+                new SwarmAgent.Settings(runners, false, _ -> {}, name));
         var added = new SwarmNode(embedded, null);
         members.put(name, new Member(added, part, at));
         return added;

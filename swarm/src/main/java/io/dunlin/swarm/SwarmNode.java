@@ -270,7 +270,7 @@ public final class SwarmNode implements AutoCloseable {
         SwarmMembership left = requireMembership();
         overlay().drainSockets(); // Peers drop this node's packets once it has left.
         left.leave(isForced);
-        node.close();
+        node.closeAfterLeaving();
         left.deleteKeyRing();
     }
 

@@ -93,6 +93,11 @@ public final class EmbeddedNode implements Closeable {
         closeAfter(agent::releaseTasks);
     }
 
+    /** Like {@link #close}, for a node that has left its swarm. Also deletes the logs of its tasks. */
+    public void closeAfterLeaving() throws IOException {
+        closeAfter(agent::removeTasks);
+    }
+
     private synchronized void closeAfter(Closeable tasks) throws IOException {
         if (resources.isEmpty()) {
             return;

@@ -13,6 +13,7 @@ import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.tasks.HostDescription;
 import io.dunlin.swarm.tasks.HostResources;
 import io.dunlin.swarm.tasks.Orchestrator;
 import io.dunlin.swarm.tasks.TaskAgent;
@@ -42,10 +43,16 @@ public final class SwarmAgent implements AutoCloseable {
      * @param runners one task runner for each kind of task that the node runs
      * @param publishesPorts whether to open the swarm's published ports on this host
      * @param log receives log lines, on any thread
+     * @param hostname the host's name, for placement constraints and templates
      */
-    public record Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log) {
+    public record Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log, String hostname) {
         public Settings {
             runners = List.copyOf(runners);
+        }
+
+        /** Creates settings with the name of the host that this JVM runs on. */
+        public Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log) {
+            this(runners, publishesPorts, log, HostDescription.hostname());
         }
     }
 
@@ -55,7 +62,14 @@ public final class SwarmAgent implements AutoCloseable {
         this.membership = membership;
         this.swarm = new ManagedSwarm(membership, host, node);
         this.networks = new NetworkAgent(membership, reconciler, settings.publishesPorts(), settings.log());
-        this.tasks = new TaskAgent(membership, host, settings.runners(), HostResources.get(), networks, settings.log());
+        this.tasks = new TaskAgent(
+                membership,
+                host,
+                settings.runners(),
+                HostResources.get(),
+                settings.hostname(),
+                networks,
+                settings.log());
         this.orchestrator = new Orchestrator(membership, host, node, settings.log());
         node.health().include(new SwarmProblems(membership, host, node));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));
@@ -95,6 +109,20 @@ public final class SwarmAgent implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while stopping this node's tasks: some may still be running");
+        }
+    }
+
+    /**
+     * Like {@link #stopTasks}, for a node that has left its swarm. Also deletes the logs and containers of all its tasks.
+     *
+     * @throws InterruptedIOException if the thread is interrupted before all tasks have stopped
+     */
+    public void removeTasks() throws InterruptedIOException {
+        try {
+            tasks.removeTasks();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while removing this node's tasks: some may still be running");
         }
     }
 

@@ -7,6 +7,7 @@ import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.tasks.Templates;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -199,6 +200,7 @@ public final class TaskRules {
                                                 .map(TaskMount::source))
                                 .noneMatch(text -> text.contains("{{")),
                 "the host name or a volume name contains a placeholder, but templates are off: add --templates");
+        Templates.check(spec);
         if (spec.kind().equals(TaskSpec.PROGRAM)) {
             for (Map.Entry<String, String> sysctl : spec.all(TaskOption.SYSCTL)) {
                 require(

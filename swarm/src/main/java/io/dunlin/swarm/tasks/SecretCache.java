@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Caches the secrets of one task. Each secret is fetched once, so that the task can restart while no manager is
+ * Caches the secrets, configs and registry credentials of one task. Each is fetched once, so that the task can restart while no manager is
  * reachable. Thread-safe.
  */
 final class SecretCache {
@@ -17,13 +17,18 @@ final class SecretCache {
         this.member = member;
     }
 
-    synchronized byte[] get(String name) throws IOException {
+    /**
+     * Returns the content of an entry.
+     *
+     * @param description how an error message refers to the entry
+     */
+    synchronized byte[] get(String name, String description) throws IOException {
         byte[] content = byName.get(name);
         if (content == null) {
             try {
                 content = member.secret(name);
             } catch (IOException e) {
-                throw new IOException("cannot fetch secret " + name + " from a manager: " + e.getMessage(), e);
+                throw new IOException("cannot fetch " + description + " from a manager: " + e.getMessage(), e);
             }
             byName.put(name, content);
         }

@@ -5,6 +5,7 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.overlay.FailureLog;
@@ -24,6 +25,7 @@ final class TaskReports implements AutoCloseable {
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration INDEFINITELY = Duration.ofDays(1);
 
     /**
      * The maximum number of task reports per command. Managers accept at most 1 MiB per request from a worker, and this
@@ -36,36 +38,55 @@ final class TaskReports implements AutoCloseable {
     private final ClusterMember member;
     private final Host host;
     private final FailureLog failures;
+    private final Wakeup queued;
+    private final Wakeup sent;
     private final Thread thread;
+    private volatile boolean hasFailed;
 
     // The following fields are guarded by this.
     private final Map<String, TaskReport> pending = new LinkedHashMap<>();
     private @Nullable NodeCapacity capacity;
     private boolean isSending;
 
-    TaskReports(ClusterMember member, Host host, FailureLog failures) {
+    TaskReports(ClusterMember member, AgentEnvironment environment, FailureLog failures) {
         this.failures = failures;
         this.member = member;
-        this.host = host;
-        this.thread = Thread.ofVirtual().name("dunlin-task-reports").start(this::run);
+        this.host = environment.host();
+        this.queued = new Wakeup(host);
+        this.sent = new Wakeup(host);
+        this.thread = environment.newThread("dunlin-task-reports", this::run);
+        thread.start();
     }
 
-    synchronized void report(String task, TaskPhase phase, String message) {
+    void report(String task, TaskPhase phase, String message) {
+        report(task, phase, message, TaskDetails.NONE);
+    }
+
+    synchronized void report(String task, TaskPhase phase, String message, TaskDetails details) {
         String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
-        pending.put(task, new TaskReport(task, phase, text));
-        notifyAll();
+        pending.put(task, new TaskReport(task, phase, text, details));
+        queued.wake();
     }
 
     synchronized void offer(NodeCapacity offered) {
         capacity = offered;
-        notifyAll();
+        queued.wake();
+    }
+
+    /** Returns false if the node cannot reach a manager, or the managers have no quorum. */
+    boolean areManagersAvailable() {
+        return !hasFailed && member.problem().isEmpty();
     }
 
     private void run() {
         try {
             while (true) {
+                while (!isBusy()) {
+                    queued.sleep(INDEFINITELY);
+                }
                 Command command = next();
                 boolean isAccepted = isAccepted(command);
+                hasFailed = !isAccepted;
                 completeSend(command, isAccepted);
                 if (!isAccepted) {
                     host.pause(RETRY_INTERVAL);
@@ -76,10 +97,7 @@ final class TaskReports implements AutoCloseable {
         }
     }
 
-    private synchronized Command next() throws InterruptedException {
-        while (capacity == null && pending.isEmpty()) {
-            wait();
-        }
+    private synchronized Command next() {
         isSending = true;
         NodeCapacity offered = capacity;
         if (offered != null) {
@@ -111,7 +129,7 @@ final class TaskReports implements AutoCloseable {
     /** Finishes a send attempt. A report that was not accepted is requeued, unless a newer report has replaced it. */
     private synchronized void completeSend(Command command, boolean isAccepted) {
         isSending = false;
-        notifyAll();
+        sent.wake();
         if (isAccepted) {
             return;
         }
@@ -123,18 +141,23 @@ final class TaskReports implements AutoCloseable {
         }
     }
 
-    /** Waits until the managers have accepted all reports, or the timeout expires. */
-    synchronized void flush(Duration timeout) throws InterruptedException {
+    /** Waits until the managers have accepted all reports, or the timeout expires. Only one thread may wait. */
+    void flush(Duration timeout) throws InterruptedException {
         long end = host.nanoClock().getAsLong() + timeout.toNanos();
-        long left = timeout.toMillis();
-        while ((isSending || capacity != null || !pending.isEmpty()) && left > 0) {
-            wait(left);
-            left = Duration.ofNanos(end - host.nanoClock().getAsLong()).toMillis();
+        for (Duration left = timeout;
+                left.isPositive() && isBusy();
+                left = Duration.ofNanos(end - host.nanoClock().getAsLong())) {
+            sent.sleep(left);
         }
+    }
+
+    private synchronized boolean isBusy() {
+        return isSending || capacity != null || !pending.isEmpty();
     }
 
     @Override
     public void close() {
+        queued.close();
         thread.interrupt();
     }
 }

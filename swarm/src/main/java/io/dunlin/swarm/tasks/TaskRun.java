@@ -1,214 +1,218 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.lb.Backend;
-import io.dunlin.node.HealthCheck;
-import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.ServiceStatus.BackendStatus;
+import io.dunlin.lb.Readiness;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.FailureLog;
-import java.io.IOException;
+import io.dunlin.swarm.readiness.ServicePorts;
+import io.dunlin.swarm.readiness.TaskHealth;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Monitors a single execution of a task, from start to exit:
+ * Follows a single execution of a task, from start to exit:
  * <ol>
- *   <li>Wait until the task listens on its service's ports.
- *   <li>Register the task as a service backend, and wait until its health check passes.
- *   <li>Wait until the task exits or is asked to stop. If the node rejoins the network in the meantime, reattach the
- *       task.
- *   <li>If the task was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close.
+ *   <li>Register the task as a backend in each of its networks. It is listed in DNS, but receives no traffic.
+ *   <li>Once it listens on one of its service's ports and passes its health checks, give it traffic and report it as
+ *       running.
+ *   <li>Keep following its ports, its health and its networks, until it exits, is unhealthy, or is asked to stop.
+ *   <li>If it was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close.
  * </ol>
  *
- * @param ports the TCP ports on which the task must listen
- * @param restarts a status message that describes earlier failures, or an empty string. It is reported once the task is
- *     running
- * @param stopRequested completes when the task is asked to stop
+ * <p>Confined to the supervisor's thread.
  */
-record TaskRun(
-        AssignedTask order,
-        RunningTask task,
-        Set<Integer> ports,
-        TaskNetwork network,
-        TaskReports reports,
-        Host host,
-        String restarts,
-        CompletableFuture<Void> stopRequested) {
+final class TaskRun {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
-    private static final Duration NETWORK_POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration STEADY_POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /**
-     * The slow startup threshold. If a task takes longer than this to start, its status message reports what it is
-     * waiting for.
-     */
+    /** If a task takes longer than this to start, its status message reports what it is waiting for. */
     private static final Duration SLOW_START = Duration.ofSeconds(5);
 
     /**
-     * The startup timeout. A task that is not ready by then is reported as failed, although it may still become ready
-     * later.
+     * The startup timeout, to which the time that the health checks need is added. A task that is not ready by then is
+     * reported as failed, although it may still become ready later.
      */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The time allowed for a task's draining state to propagate to all nodes. */
+    /** The time allowed for a change of a backend's state to propagate to all nodes. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
     /** The maximum drain timeout that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
 
-    private static final int NO_SUCH_PROGRAM = 127;
+    private final Context context;
+    private final RunningTask task;
+    private final CompletableFuture<Integer> ended;
+    private final boolean isAdopted;
+    private final String restarts;
+    private final long startedAt;
+    private boolean hasAttached;
+    private boolean hasListened;
+    private boolean hasServed;
 
     /**
-     * The result of one execution of a task.
+     * What all runs of a task share.
      *
-     * @param isFinal whether the task is finished and must not be restarted
-     * @param message a human-readable reason
+     * @param ports supplies the service's current ports
+     * @param wakeup is woken when the ports change or the task is asked to stop
      */
-    record Outcome(boolean isFinal, String message) {}
+    record Context(
+            TaskSpec spec,
+            Supplier<ServicePorts> ports,
+            BooleanSupplier isStopRequested,
+            TaskAttachments attachments,
+            TaskStatus status,
+            Wakeup wakeup,
+            AgentEnvironment environment) {
+        Host host() {
+            return environment.host();
+        }
+    }
 
-    /** Blocks until the task has exited, or has been drained and must be stopped. */
-    Outcome watch() throws InterruptedException, IOException {
-        await(this::startupWaitReason);
-        if (!isOver()) {
-            registerBackend();
-            long registeredAt = host.nanoClock().getAsLong();
-            await(() ->
-                    isHealthy(registeredAt) ? Optional.empty() : Optional.of("waiting for the health check to pass"));
-        }
-        if (!isOver()) {
-            reports.report(order.id(), TaskPhase.RUNNING, restarts);
-        }
-        String error = "";
-        while (!isOver()) {
-            try {
-                var _ = CompletableFuture.anyOf(task.ended(), stopRequested)
-                        .get(NETWORK_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                String now = reattach();
-                if (!now.equals(error)) {
-                    reports.report(order.id(), TaskPhase.RUNNING, now);
-                    error = now;
+    /**
+     * Prepares to follow a task that has just been started or adopted.
+     *
+     * @param restarts a status message that describes earlier failures, or an empty string
+     */
+    TaskRun(Context context, RunningTask task, boolean isAdopted, String restarts) {
+        this.context = context;
+        this.task = task;
+        this.ended = task.ended();
+        this.isAdopted = isAdopted;
+        this.restarts = restarts;
+        this.startedAt = context.host().nanoClock().getAsLong();
+    }
+
+    /** Blocks until the task has exited, or receives no more traffic and must be stopped. */
+    RunResult watch() throws InterruptedException {
+        Wakeup wakeup = context.wakeup();
+        var _ = ended.whenComplete((_, _) -> wakeup.wake());
+        try (var health = new TaskHealth(
+                context.spec(),
+                task,
+                isAdopted,
+                context.host(),
+                context.environment().threads(),
+                wakeup::wake)) {
+            while (!ended.isDone() && !context.isStopRequested().getAsBoolean()) {
+                wakeup.requireOpen();
+                TaskHealth.Verdict verdict = health.verdict();
+                if (verdict.isFatal()) {
+                    return withdrawUnhealthy(verdict);
                 }
-            } catch (ExecutionException e) {
-                return new Outcome(false, "cannot monitor the task: " + e.getCause());
+                wakeup.sleep(update(health));
             }
         }
-        if (task.ended().isDone()) {
-            return outcome(task.ended().join());
+        if (!ended.isDone()) {
+            drain();
         }
-        drain();
-        return new Outcome(true, "");
+        if (!ended.isDone()) {
+            return new RunResult.Stopped();
+        }
+        context.attachments().drain(PROPAGATION_DELAY); // Its last responses may still be in flight.
+        context.status().setHealth(Health.NONE);
+        return ended.handle((code, error) -> error == null
+                        ? (RunResult) new RunResult.Exited(code)
+                        : new RunResult.Failed("cannot monitor the task: " + error))
+                .join();
     }
 
-    private boolean isOver() {
-        return stopRequested.isDone() || task.ended().isDone();
-    }
-
-    private interface ReadinessCheck {
-        /** Returns what the task is still waiting for; empty if it is ready. */
-        Optional<String> waitReason() throws IOException;
-    }
-
-    private void await(ReadinessCheck obstacle) throws InterruptedException, IOException {
-        long begin = host.nanoClock().getAsLong();
-        TaskPhase reported = TaskPhase.ASSIGNED;
-        for (Optional<String> now = obstacle.waitReason(); !isOver() && now.isPresent(); now = obstacle.waitReason()) {
-            long elapsed = host.nanoClock().getAsLong() - begin;
-            TaskPhase phase = elapsed > START_TIMEOUT.toNanos()
-                    ? TaskPhase.FAILED
-                    : elapsed > SLOW_START.toNanos() ? TaskPhase.STARTING : reported;
-            if (phase != reported) {
-                reports.report(order.id(), phase, now.get());
-                reported = phase;
+    /** Updates the task's backends and status once, and returns the time until the next update. */
+    private Duration update(TaskHealth health) {
+        ServicePorts ports = context.ports().get();
+        ServicePorts.Scan scan = ports.scan(task);
+        if (ended.isDone()) {
+            return POLL_INTERVAL; // The ports are closed because the task has exited.
+        }
+        hasListened |= scan.isListening();
+        Optional<String> unattached = hasAttached ? Optional.empty() : register(Readiness.STARTING);
+        hasAttached = unattached.isEmpty();
+        if (hasAttached && (hasListened || isStartPeriodOver())) {
+            health.setPortCheck(ports.check(), hasServed, context.attachments()::probe);
+        }
+        TaskHealth.Verdict verdict = health.verdict();
+        context.status().setHealth(verdict.health());
+        Optional<String> obstacle = unattached.or(() -> hasServed || scan.isListening()
+                ? healthObstacle(verdict)
+                : Optional.of("waiting for the task to listen on " + scan.describeClosed()));
+        if (obstacle.isEmpty()) {
+            hasServed = true;
+            reportRunning(scan, register(Readiness.except(scan.closed())));
+        } else {
+            if (hasAttached) {
+                var _ = register(verdict.health() == Health.UNHEALTHY ? Readiness.UNHEALTHY : Readiness.STARTING);
             }
-            host.pause().sleep(elapsed > SLOW_START.toNanos() ? SLOW_POLL_INTERVAL : POLL_INTERVAL);
+            reportWaiting(obstacle.get(), health.verdictTime());
+        }
+        boolean isSettled = hasAttached && scan.isListening() && scan.closed().isEmpty();
+        if (isSettled || hasRunFor(START_TIMEOUT)) {
+            return STEADY_POLL_INTERVAL;
+        }
+        return hasRunFor(SLOW_START) ? SLOW_POLL_INTERVAL : POLL_INTERVAL;
+    }
+
+    private Optional<String> register(Readiness readiness) {
+        // A runner may attach a new task asynchronously, so a missing endpoint is not replaced at first.
+        return context.attachments().register(task, readiness, hasAttached || hasRunFor(SLOW_START));
+    }
+
+    private boolean isStartPeriodOver() {
+        return context.spec()
+                .get(TaskOption.HEALTH_START_PERIOD)
+                .filter(period -> period.isPositive() && hasRunFor(period))
+                .isPresent();
+    }
+
+    private static Optional<String> healthObstacle(TaskHealth.Verdict verdict) {
+        String output = verdict.output().isEmpty() ? "" : ": " + verdict.output();
+        return switch (verdict.health()) {
+            case NONE, HEALTHY -> Optional.empty();
+            case STARTING -> Optional.of("waiting for the health check to pass" + output);
+            case UNHEALTHY -> Optional.of("unhealthy" + output);
+        };
+    }
+
+    private void reportRunning(ServicePorts.Scan scan, Optional<String> networkProblem) {
+        String closed = scan.closed().isEmpty() ? "" : "not listening on " + scan.describeClosed();
+        String text = Stream.of(restarts, closed, networkProblem.orElse(""))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        context.status().report(TaskPhase.RUNNING, text);
+    }
+
+    /** Reports a slow start. Nothing is reported at first, so that an adopted task stays in its earlier phase. */
+    private void reportWaiting(String obstacle, Duration verdictTime) {
+        if (hasServed || hasRunFor(START_TIMEOUT.plus(verdictTime))) {
+            context.status().report(TaskPhase.FAILED, obstacle);
+        } else if (hasRunFor(SLOW_START)) {
+            // A probe's output may differ each time, and every report is a Raft log entry. Show it only on failure.
+            context.status().report(TaskPhase.STARTING, obstacle.split(": ", 2)[0]);
         }
     }
 
-    private Optional<String> startupWaitReason() throws IOException {
-        if (!isAttached(network.get())) {
-            return Optional.of("waiting for the task to attach to its network");
-        }
-        return task.listens(ports)
-                ? Optional.empty()
-                : Optional.of("waiting for the task to listen on TCP port "
-                        + String.join(
-                                ", ",
-                                ports.stream().map(String::valueOf).sorted().toList()));
+    private boolean hasRunFor(Duration time) {
+        return Duration.ofNanos(context.host().nanoClock().getAsLong() - startedAt)
+                        .compareTo(time)
+                > 0;
     }
 
-    private boolean isAttached(OverlayNetwork now) {
-        return now.endpoints().stream()
-                .anyMatch(endpoint -> endpoint.spec().name().equalsIgnoreCase(task.endpoint()));
-    }
-
-    /**
-     * Reattaches the task if the node has left and rejoined its network, which happens when the network's settings
-     * change. Returns an error message, or an empty string on success.
-     */
-    private String reattach() {
-        try {
-            OverlayNetwork now = network.get();
-            if (!isAttached(now)) {
-                task.returnTo(now);
-            }
-            if (isAttached(now) && backend().isEmpty()) {
-                registerBackend();
-            }
-            return "";
-        } catch (IOException | RuntimeException e) {
-            return "cannot reattach the task to its network: " + FailureLog.describe(e); // The next poll retries.
-        }
-    }
-
-    private Outcome outcome(int code) {
-        TaskSpec.Restart restart = order.spec().restart();
-        if (restart == TaskSpec.Restart.NONE || restart == TaskSpec.Restart.ON_FAILURE && code == 0) {
-            return new Outcome(true, "exit code " + code);
-        }
-        boolean isMissing = code == NO_SUCH_PROGRAM && order.spec().kind().equals(TaskSpec.PROGRAM);
-        return new Outcome(
-                false, "ended with exit code " + code + (isMissing ? " (program not found on this node)" : ""));
-    }
-
-    // ------------------------------------------------------------------ service membership
-
-    private void registerBackend() throws IOException {
-        network.get().services().assign(task.endpoint(), List.of(order.service()));
-    }
-
-    private Optional<BackendStatus> backend() throws IOException {
-        return network.get().services().status(order.service()).stream()
-                .flatMap(service -> service.backends().stream())
-                .filter(backend -> backend.name().equalsIgnoreCase(task.endpoint()))
-                .findFirst();
-    }
-
-    /**
-     * Returns whether the task has passed its health check. A new backend is assumed healthy until its first check
-     * fails, so this method returns false until the first check has had time to complete.
-     */
-    private boolean isHealthy(long registeredAt) throws IOException {
-        Duration first = network.get().services().status(order.service()).stream()
-                .flatMap(service -> Stream.ofNullable(service.spec().health()))
-                .map(HealthCheck::timeout)
-                .findFirst()
-                .orElse(Duration.ZERO);
-        return host.nanoClock().getAsLong() - registeredAt >= first.toNanos()
-                && backend()
-                        .filter(backend -> backend.state() == Backend.State.HEALTHY)
-                        .isPresent();
+    private RunResult withdrawUnhealthy(TaskHealth.Verdict verdict) {
+        String reason = healthObstacle(verdict).orElseThrow();
+        context.attachments().withdraw();
+        context.status().setHealth(Health.UNHEALTHY);
+        context.status().report(TaskPhase.FAILED, reason);
+        return new RunResult.Failed(reason);
     }
 
     /**
@@ -216,20 +220,15 @@ record TaskRun(
      * connections have closed.
      */
     private void drain() throws InterruptedException {
-        Duration grace = order.spec().stopGrace();
-        if (grace.isZero()) {
+        Duration grace = context.spec().stopGrace();
+        if (grace.isZero() || !hasServed) {
             return;
         }
-        try {
-            network.get()
-                    .services()
-                    .drain(task.endpoint(), Collections.min(List.of(grace.plus(PROPAGATION_DELAY), MAX_DRAIN)));
-        } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-            return; // The task is not a backend of its service yet.
-        }
+        Host host = context.host();
+        context.attachments().drain(Collections.min(List.of(grace.plus(PROPAGATION_DELAY), MAX_DRAIN)));
         long end = host.nanoClock().getAsLong() + grace.toNanos();
-        host.pause().sleep(grace.compareTo(PROPAGATION_DELAY) < 0 ? grace : PROPAGATION_DELAY);
-        while (!task.isIdle() && !task.ended().isDone() && host.nanoClock().getAsLong() < end) {
+        host.pause().sleep(Collections.min(List.of(grace, PROPAGATION_DELAY)));
+        while (!task.isIdle() && !ended.isDone() && host.nanoClock().getAsLong() - end < 0) {
             host.pause().sleep(POLL_INTERVAL);
         }
     }

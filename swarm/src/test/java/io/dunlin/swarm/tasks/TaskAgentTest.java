@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -44,7 +45,7 @@ class TaskAgentTest {
     private static final TaskSpec PROGRAM = TaskSpec.program("api").stop(null, Duration.ZERO);
 
     private final SteppedSwarm swarm = new SteppedSwarm();
-    private final VirtualTime time = swarm.time;
+    private final AgentThreads time = new AgentThreads(swarm.time);
     private final Orchestrator orchestrator = new Orchestrator(swarm.leader, swarm.host, Set::of, _ -> {});
     private final List<Run> runs = new CopyOnWriteArrayList<>();
     private volatile boolean canStart = true;
@@ -142,7 +143,15 @@ class TaskAgentTest {
         network = node.network(NetworkSpec.named(SteppedSwarm.NETWORK));
         var _ = network.service(ServiceSpec.named(SteppedSwarm.SERVICE).dnsRoundRobin());
         agent = new TaskAgent(
-                swarm.leader, swarm.host, List.of(new Runner()), Resources.NONE, new OneNetwork(), _ -> {});
+                swarm.leader,
+                List.of(new Runner()),
+                Resources.NONE,
+                new AgentEnvironment(
+                        time.host(),
+                        time,
+                        "",
+                        task -> new OverlayAttachments(new OneNetwork(), task.networks(), task.service()),
+                        _ -> {}));
         await(() -> swarm.read(state -> !state.capacities().isEmpty()));
     }
 
@@ -184,7 +193,7 @@ class TaskAgentTest {
     private List<Long> nextBackoffsMillis(int count) {
         var delays = new ArrayList<Long>();
         for (int i = 0; i < count; i++) {
-            Duration delay = time.awaitSleep();
+            Duration delay = time.sleepOf(task().id());
             delays.add(delay.toMillis());
             time.advance(delay);
         }
@@ -224,7 +233,7 @@ class TaskAgentTest {
     void aStopRequestDoesNotWaitForTheBackoff() {
         canStart = false;
         schedule(PROGRAM);
-        var _ = time.awaitSleep();
+        var _ = time.sleepOf(task().id());
 
         removeService();
         await(() -> swarm.tasks().isEmpty());
@@ -245,19 +254,16 @@ class TaskAgentTest {
     }
 
     private boolean isBackend() {
-        return !network.services()
-                .status(SteppedSwarm.SERVICE)
-                .orElseThrow()
-                .backends()
-                .isEmpty();
+        return network.services().status(SteppedSwarm.SERVICE).orElseThrow().backends().stream()
+                .anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
     }
 
     @Test
-    void aTaskBecomesABackendOnlyOnceItListensEvenIfThatTakesTooLong() {
+    void aTaskGetsTrafficOnlyOnceItListensEvenIfThatTakesTooLong() {
         isListening = false;
         schedule(PROGRAM);
-        var _ = time.awaitSleep();
-        time.advance(Duration.ofSeconds(61));
+        var _ = time.sleepOf(task().id());
+        time.advance(Duration.ofSeconds(63));
         await(() -> task().phase() == TaskPhase.FAILED);
         assertThat(task().text()).startsWith("waiting for the task to listen");
         assertThat(isBackend()).isFalse();
@@ -275,9 +281,9 @@ class TaskAgentTest {
         advanceUntilRunning();
 
         removeService();
-        var _ = time.awaitSleep();
+        var _ = time.sleepOf(task().id());
         time.advance(Duration.ofMillis(9900));
-        var _ = time.awaitSleep();
+        var _ = time.sleepOf(task().id());
         assertThat(runs.getFirst().isStopped).isFalse();
 
         time.advance(Duration.ofMillis(100));

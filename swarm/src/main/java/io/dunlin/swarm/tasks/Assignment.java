@@ -1,0 +1,95 @@
+package io.dunlin.swarm.tasks;
+
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeDescription;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
+import java.util.List;
+
+/**
+ * The part of a task's assignment that does not change while the task is on this node.
+ *
+ * @param name the task's human-readable name
+ * @param service the name of the task's service
+ * @param spec the specification, with its templates expanded
+ * @param networks the names of the task's networks, starting with the service's own
+ * @param attempts the number of restarts that the slot's earlier tasks have used
+ * @param failures the number of failures that an earlier run of this node has reported
+ */
+record Assignment(
+        String id,
+        String name,
+        String service,
+        int slot,
+        TaskSpec spec,
+        List<String> networks,
+        boolean isJob,
+        Origin origin,
+        int attempts,
+        int failures) {
+    private static final int MAX_NAME_LENGTH = 63;
+
+    /** What may have happened to a task before this agent first saw it. */
+    enum Origin {
+        /** The task was assigned while this agent was running. */
+        NEW,
+        /** The task was assigned before the agent started, but the managers have no record of its start. */
+        INHERITED,
+        /** An earlier agent has reported the task's start. */
+        STARTED
+    }
+
+    /**
+     * Reads a task from this node's view.
+     *
+     * @param node this node's ID
+     * @throws IllegalArgumentException if the task's specification or one of its templates is invalid
+     */
+    static Assignment of(
+            NodeView view, NodeView.Task task, ServiceEntry service, Origin origin, String node, NodeDescription host) {
+        String suffix = (task.slot() == 0 ? "." : "." + task.slot() + ".") + TaskEntry.shortId(task.id());
+        String name = service.name().substring(0, Math.min(service.name().length(), MAX_NAME_LENGTH - suffix.length()))
+                + suffix;
+        TaskSpec spec = new Templates(
+                        new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
+                        new Templates.Node(node, host.hostname(), host.os(), host.architecture()),
+                        new Templates.Task(task.id(), name, task.slot()))
+                .expand(TaskSettings.read(task.run()));
+        rejectNul(spec);
+        return new Assignment(
+                task.id(),
+                name,
+                service.name(),
+                task.slot(),
+                spec,
+                view.networksOf(task).stream().map(NetworkEntry::name).toList(),
+                ServiceTasks.isJob(service.settings()),
+                origin,
+                task.attempts(),
+                task.failures());
+    }
+
+    /**
+     * Throws if an environment variable contains a NUL character, which earlier releases accepted. The JDK and
+     * container engines would also reject the variable, but their error messages reveal its value.
+     */
+    private static void rejectNul(TaskSpec spec) {
+        boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
+        for (String variable : spec.environment()) {
+            if (isProcess && variable.indexOf(0) >= 0) {
+                throw new IllegalArgumentException("environment variable " + variable.split("[=\0]", 2)[0]
+                        + " contains a NUL character: replace it with \"service update --env-add\"");
+            }
+        }
+    }
+
+    /** Returns whether an earlier agent may have started the task. */
+    boolean isInherited() {
+        return origin != Origin.NEW;
+    }
+}
