@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +47,13 @@ final class Machine {
         return "w" + name;
     }
 
-    /** Starts the node and waits until its control socket accepts requests. */
-    void start() {
+    /** Starts the node with further options of {@code run}, and waits until its control socket accepts requests. */
+    void start(String... options) {
         var command = new ArrayList<>(
                 List.of("ip", "netns", "exec", lab.path(name).getFileName().toString()));
         command.addAll(OwnProgram.command(
                 "run", "--name", name, "--state", disk.resolve("state").toString()));
+        command.addAll(List.of(options));
         var process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log().toFile());
         process.environment().put("XDG_RUNTIME_DIR", disk.toString());
         try {
@@ -71,6 +73,16 @@ final class Machine {
         if (running != null) {
             running.destroyForcibly().onExit().join();
             node = null;
+        }
+    }
+
+    /** Stops the node with SIGTERM. */
+    void stop() {
+        Process running = node;
+        if (running != null) {
+            running.destroy();
+            running.onExit().completeOnTimeout(running, 60, TimeUnit.SECONDS).join();
+            kill();
         }
     }
 

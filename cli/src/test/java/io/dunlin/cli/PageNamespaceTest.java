@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,7 @@ class PageNamespaceTest {
 
     @BeforeEach
     void needsNamespaces() {
-        Optional<String> obstacle = NamespaceLab.obstacle("chromium");
+        Optional<String> obstacle = NamespaceLab.obstacle("chromium", "busybox");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
     }
 
@@ -91,5 +92,66 @@ class PageNamespaceTest {
             await(() -> browser.evaluate("document.getElementById('health').textContent")
                     .equals("The node is not responding"));
         }
+    }
+
+    @Test
+    void showsASwarmWithoutArgumentsOrVariables(@TempDir Path directory) throws IOException {
+        try (var lab = new NamespaceLab(1500)) {
+            var manager = new Machine(lab, directory, 1);
+            var worker = new Machine(lab, directory, 2);
+            try {
+                manager.start("--ui", "8642");
+                worker.start("--ui", "8642");
+                manager.command("swarm", "init");
+                String token = manager.command("swarm", "join-token", "--quiet", "worker")
+                        .strip();
+                worker.command("swarm", "join", "--token", token, Machine.address(1));
+                showsAFailedUpdate(lab, manager, directory);
+
+                var browser =
+                        new Browser(lab, "h2", directory.resolve("profile2"), 1280, 900, "http://127.0.0.1:8642/");
+                awaitText(browser, "#swarm", "this node is a worker", "Only managers know");
+                awaitText(browser, ".rows", "web", "*:8080->80/tcp");
+                assertThat(browser.evaluate("document.querySelector('#lists').innerText"))
+                        .doesNotContain("Replicas", "Task errors");
+            } finally {
+                manager.stop(); // Unlike a kill, this stops the node's tasks.
+                worker.stop();
+            }
+        }
+    }
+
+    private static void showsAFailedUpdate(NamespaceLab lab, Machine manager, Path directory) {
+        manager.command(
+                "service create --name web --replicas 2 --publish 8080:80 --stop-grace-period 1s --env WORD=turnstone -- busybox httpd -f -r sandpiper"
+                        .split(" "));
+        var browser = new Browser(lab, "h1", directory.resolve("profile1"), 1280, 900, "http://127.0.0.1:8642/");
+        awaitText(browser, "#managers", "h1", "192.168.39.1:2377", "leader");
+        awaitText(browser, ".rows", "web", "busybox", "2/2", "*:8080->80/tcp");
+
+        manager.command("service", "update", "--workdir", MARKUP, "web");
+        awaitText(browser, "#updates", "web", "paused", "0 of 2 tasks");
+        awaitText(browser, ".rows", "1/2");
+        browser.evaluate("document.getElementById('tab-errors').click()");
+        awaitText(browser, ".rows", "web.", "this host has no directory " + MARKUP);
+        assertThat(browser.evaluate("document.querySelectorAll('main img').length"))
+                .isEqualTo("0");
+        browser.evaluate("document.getElementById('tab-nodes').click()");
+        awaitText(browser, ".rows", "manager, leader", "worker", "linux/");
+
+        for (String resource : List.of("overview", "status", "stats")) {
+            assertThat(lab.run("h1", "curl", "-sf", "http://localhost:8642/v1/" + resource)
+                            .orFail()
+                            .output())
+                    .doesNotContain("turnstone", "sandpiper");
+        }
+    }
+
+    private static void awaitText(Browser browser, String selector, String... parts) {
+        await(
+                () -> List.of(parts) + " in " + browser.evaluate("document.body.textContent"),
+                () -> Stream.of(parts)
+                        .allMatch(
+                                browser.evaluate("document.querySelector('" + selector + "').textContent")::contains));
     }
 }

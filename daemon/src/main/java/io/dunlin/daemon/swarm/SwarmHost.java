@@ -214,7 +214,7 @@ public final class SwarmHost implements AutoCloseable {
     public synchronized void leave(boolean isForced) throws IOException {
         SwarmMode current = requireNode();
         current.membership().leave(isForced);
-        current.stopTasks();
+        current.removeTasks();
         current.membership().close();
         swarm = null;
         SwarmAddresses.remove(directory);

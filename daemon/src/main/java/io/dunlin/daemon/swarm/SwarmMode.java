@@ -73,6 +73,14 @@ final class SwarmMode implements ClusterMode {
         }
     }
 
+    /** Stops the tasks on this host, and deletes the containers and logs that are kept for the task history. */
+    void removeTasks() throws IOException {
+        SwarmAgent running = agent;
+        if (running != null) {
+            running.removeTasks();
+        }
+    }
+
     /** Tells the managers that this node is about to restart, so that they do not reschedule its tasks at once. */
     void releaseTasks() throws IOException {
         SwarmAgent running = agent;

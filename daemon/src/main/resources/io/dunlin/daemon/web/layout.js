@@ -35,13 +35,15 @@ export function layOut(hosts, width, height) {
 
 /** Places the hosts in rows, in the order of their names. A large cluster fills the drawing better this way than on a spiral. */
 export function layOutGrid(hosts, width, height) {
-  const radii = hosts.map(host => hostRadius(host.endpoints.length));
-  const area = radii.reduce((sum, radius) => sum + (2 * radius + GAP) ** 2, 0);
+  // All but the largest hosts get the same size, so that the rows line up.
+  const radii = hosts.map(host => hostRadius(host.endpoints.length)).sort((one, other) => one - other);
+  const usual = radii[Math.floor(radii.length * 0.98)];
+  const area = radii.reduce((sum, radius) => sum + (2 * Math.max(usual, radius) + GAP) ** 2, 0);
   const rowWidth = Math.sqrt(area * width / height);
   const placed = [];
   let [x, y, rowHeight] = [0, 0, 0];
   for (const host of [...hosts].sort((one, other) => compare(one.name, other.name))) {
-    const radius = hostRadius(host.endpoints.length);
+    const radius = Math.max(usual, hostRadius(host.endpoints.length));
     if (x >= rowWidth) {
       [x, y, rowHeight] = [0, y + rowHeight, 0];
     }

@@ -2,16 +2,16 @@
 
 import {html, reconcile, set, write} from './dom.js';
 import {matches, NO_SWARM} from './model.js';
-import {ago, bits, compare, counted, integer} from './text.js';
+import {ago, bits, compare, counted, integer, shortImage} from './text.js';
 
 /** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
 const MAX_ROWS = 500;
 
 /**
- * Defines a column by its title, CSS width and cell text. "by" is the sort key, by default the text; "state" selects the
- * status color; "when" tells from the node's swarm whether the column is shown.
+ * Defines a column by its title, CSS width and cell text. "by" is the sort key and "full" the unabbreviated text, both by
+ * default the cell text; "state" selects the status color; "when" tells from the node's swarm whether to show the column.
  */
-const column = (title, width, text, {by = text, state = null, isNumber = false, color = null, when = () => true} = {}) => ({title, width, text, by, state, isNumber, color, when});
+const column = (title, width, text, {by = text, full = text, state = null, isNumber = false, color = null, when = () => true} = {}) => ({title, width, text, by, full, state, isNumber, color, when});
 
 const inSwarm = swarm => swarm.role !== 'none';
 const onManager = swarm => swarm.role === 'manager';
@@ -24,7 +24,7 @@ const LISTS = [
     keywords: row => row.backends?.map(backend => backend.name) ?? [],
     columns: [
       column('Name', '1.1fr', row => row.name),
-      column('Image or program', '1.7fr', row => row.image, {when: inSwarm}),
+      column('Image or program', '1.7fr', row => shortImage(row.image), {full: row => row.image, when: inSwarm}),
       column('Replicas', '1.1fr', row => replicasText(row.replicas), {by: row => row.replicas ? reached(row.replicas) - row.replicas.desired : 0, state: row => replicasState(row.replicas), when: onManager}),
       column('Update', '1.1fr', row => row.updateText, {state: row => row.update?.state ?? '', when: onManager}),
       column('Published', '1.4fr', row => row.published, {when: inSwarm}),
@@ -204,7 +204,7 @@ export function drawLists(now, search) {
   }
   for (const list of LISTS) {
     const searched = columnsOf(list);
-    list.found = list.items(now).filter(row => !search || matches(search, searched.map(each => each.text(row)), list.keywords?.(row) ?? []));
+    list.found = list.items(now).filter(row => !search || matches(search, searched.map(each => each.full(row)), list.keywords?.(row) ?? []));
     write(list.count, integer(list.found.length));
   }
   const {by} = columns[sortedBy];
@@ -223,9 +223,9 @@ function makeRow() {
 function drawRow(element, row) {
   columns.forEach((each, i) => {
     const text = element.children[i].firstChild;
-    const value = each.text(row);
-    write(text, value);
-    set(text, 'title', value.length > 16 ? value : null); // the cell may be too narrow for it
+    write(text, each.text(row));
+    const full = each.full(row);
+    set(text, 'title', full.length > 16 ? full : null); // the cell may be too narrow for it
     if (each.state) {
       set(text, 'class', 'state ' + each.state(row).replace(' ', '-'));
     }

@@ -8,7 +8,7 @@ import {bits, counted} from './text.js';
 /** The maximum number of endpoints drawn per host. More would overlap on most screens. */
 const MAX_DOTS = 1200;
 
-/** The number of hosts above which they form a grid, in which only notable hosts are labeled and only blocked paths are drawn. */
+/** The number of hosts above which they form a grid, without labels and paths. */
 const CROWD = 40;
 
 const drawing = document.getElementById('map');
@@ -81,14 +81,15 @@ function drawHost(element, host, search) {
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
   const role = {leader: 'leader', reachable: 'manager', unreachable: 'manager'}[host.member?.managerStatus];
   const isWell = host.state === 'alive' && host.packets !== 'blocked';
-  set(element, 'class', ['host', host.isSelf && 'self', role && 'manager', host.state.replace(' ', '-'), host.packets, isWell && !host.isSelf && 'plain', !isFound && 'dim'].filter(Boolean).join(' '));
+  set(element, 'class', ['host', host.isSelf && 'self', role && 'manager', host.state.replace(' ', '-'), host.packets, !isFound && 'dim'].filter(Boolean).join(' '));
   set(element, 'aria-label', `${host.name}, ${host.isSelf ? 'this node' : host.state}, ${counted(host.endpoints.length, 'endpoint')}: show it in the lists`);
   set(ground, 'r', Math.round(place.radius));
   set(name, 'y', Math.round(place.radius + 3 + 12 * zoom));
   set(count, 'y', Math.round(place.radius + 3 + 24 * zoom));
   write(name, host.name);
   const state = host.isSelf ? 'this node' : isWell ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state;
-  write(count, role ? role + ' · ' + state : state);
+  write(count, role && isWell && !host.isSelf ? role : state);
+  element.summary = [host.name, role, state].filter(Boolean).join(' · ');
   reconcile(dots, host.endpoints.slice(0, MAX_DOTS), endpoint => endpoint.key, () => svg('circle'), (dot, endpoint) => {
     const at = dotPosition(endpoint.index);
     const busy = Math.log10(1 + (endpoint.sent + endpoint.received) / 1000);
@@ -104,12 +105,17 @@ function isFoundIn(endpoint, search) {
   return matches(search, endpoint.name, endpoint.addresses, endpoint.network, endpoint.host, endpoint.service, endpoint.state);
 }
 
+function describe(endpoint) {
+  const traffic = endpoint.isHere ? bits(endpoint.sent + endpoint.received) : '';
+  return [endpoint.name, endpoint.host, endpoint.network, endpoint.addresses.join(', '), endpoint.state, traffic].filter(Boolean).join(' · ');
+}
+
 drawing.addEventListener('pointermove', event => {
   const endpoint = event.target.endpoint;
-  tip.hidden = !endpoint;
-  if (endpoint) {
-    const traffic = endpoint.isHere ? ` · ${bits(endpoint.sent + endpoint.received)}` : '';
-    write(tip, `${endpoint.name} · ${endpoint.network} · ${endpoint.addresses.join(', ')}${endpoint.state ? ' · ' + endpoint.state : ''}${traffic}`);
+  const text = endpoint ? describe(endpoint) : event.target.closest('.crowded .host')?.summary;
+  tip.hidden = !text;
+  if (text) {
+    write(tip, text);
     const frame = drawing.parentElement.getBoundingClientRect();
     const left = Math.min(event.clientX - frame.left + 12, frame.width - tip.offsetWidth - 8);
     tip.style.transform = `translate(${Math.max(8, left)}px, ${event.clientY - frame.top + 14}px)`;

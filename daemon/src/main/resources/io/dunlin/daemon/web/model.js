@@ -55,7 +55,7 @@ export function model(status, stats, overview, before, now) {
     socket: stats.socket,
   };
   result.rates = rates(result, before);
-  result.problems = problems(status, result.services);
+  result.problems = problems(status);
   return result;
 }
 
@@ -147,23 +147,11 @@ function rates(now, before) {
   };
 }
 
-/** Returns the problems that the node reports, and those of the swarm's services, most severe first. */
-function problems(status, services) {
-  const reported = status.problems.map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}));
-  const subjects = new Set(reported.map(problem => problem.what));
-  return [...reported, ...services.flatMap(serviceProblems).filter(problem => !subjects.has(problem.what))]
+/** Returns the problems that the node reports, most severe first. */
+function problems(status) {
+  return status.problems
+    .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
     .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
-}
-
-function serviceProblems({name, replicas, update, updateText, isUpdating}) {
-  const what = 'service ' + name;
-  if (update?.state.endsWith('paused')) {
-    return [{level: 'bad', what, why: update.message || updateText}];
-  }
-  if (replicas && replicas.completed === null && replicas.running < replicas.desired && (!isUpdating || replicas.waitsFor)) {
-    return [{level: replicas.running ? 'poor' : 'bad', what, why: replicas.waitsFor || `${replicas.running} of ${replicas.desired} tasks are running`}];
-  }
-  return [];
 }
 
 /** Returns whether every word of the search occurs in one of the texts. */

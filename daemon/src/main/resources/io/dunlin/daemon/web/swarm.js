@@ -1,7 +1,7 @@
 // Draws the swarm card: totals, the managers, and the rolling updates in progress.
 
 import {html, reconcile, set, write} from './dom.js';
-import {ago, integer} from './text.js';
+import {ago, integer, shortImage} from './text.js';
 
 const at = id => document.getElementById(id);
 
@@ -25,12 +25,13 @@ function drawTotals(now) {
   const sum = count => services.reduce((total, service) => total + count(service.replicas), 0);
   const ratio = (id, reached, all) => write(at(id), `${integer(reached)} of ${integer(all)}`);
   ratio('nodes-ready', nodes.filter(node => node.status === 'ready').length, nodes.length);
-  ratio('services-converged', services.filter(({replicas}) => replicas.running >= replicas.desired).length, services.length);
+  ratio('services-converged', services.filter(({replicas, isUpdating}) => replicas.running >= replicas.desired && !isUpdating).length, services.length);
   ratio('tasks-running', sum(replicas => replicas.running), sum(replicas => replicas.desired));
 }
 
 function drawManagers(managers) {
   at('managers').parentElement.hidden = managers.length === 0;
+  write(at('manager-count'), `${managers.filter(host => host.member.managerStatus !== 'unreachable').length} of ${managers.length} reachable`);
   reconcile(at('managers'), managers, host => host.name, () => html('li', {}, html('strong'), html('span', {class: 'quiet'}), html('span')), (element, host) => {
     write(element.children[0], host.name);
     write(element.children[1], host.member.address);
@@ -41,6 +42,7 @@ function drawManagers(managers) {
 
 function drawUpdates(services) {
   at('updates').parentElement.hidden = services.length === 0;
+  write(at('update-count'), integer(services.length));
   reconcile(at('updates'), services, service => service.key, () => html('li', {}, html('strong'), html('progress'), html('span'), html('span', {class: 'quiet'})), (element, service) => {
     const {update, replicas} = service;
     const [name, progress, state, detail] = element.children;
@@ -51,6 +53,6 @@ function drawUpdates(services) {
     write(state, service.updateText);
     set(state, 'class', 'state ' + update.state);
     const counts = update.upToDate === null ? '' : `${integer(update.upToDate)} of ${integer(replicas.desired)} tasks, `;
-    write(detail, `${counts}${service.image}, started ${ago(update.started)}`);
+    write(detail, `${counts}${shortImage(service.image)}, started ${ago(update.started)}`);
   });
 }

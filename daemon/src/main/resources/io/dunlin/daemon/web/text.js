@@ -43,6 +43,12 @@ export function kebabCase(name) {
   return name.toLowerCase().replaceAll('_', '-');
 }
 
+/** Abbreviates a long image or program name to its last path segment, which includes the tag. */
+export function shortImage(name) {
+  const last = name.replace(/@.*/, '').split('/').at(-1);
+  return name.length <= 24 ? name : name.includes('/') ? '…/' + last : last;
+}
+
 /** Formats the approximate time elapsed since a timestamp. */
 export function ago(time, now = Date.now()) {
   const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
