@@ -36,6 +36,9 @@ final class ServiceLogsCommand implements Callable<Integer> {
     /** The most lines per task in a snapshot. */
     private static final int MAX_SNAPSHOT_LINES = 10_000;
 
+    /** How a node of version 0.2.0 begins its reply to a request that it does not know. */
+    private static final String UNKNOWN_REQUEST = "a request is {\"ask\":";
+
     @Parameters(index = "0", paramLabel = "SERVICE|TASK", description = "The service name, or a task ID.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
@@ -103,10 +106,16 @@ final class ServiceLogsCommand implements Callable<Integer> {
                     : ExitCode.FAILED;
         } catch (BadInput e) {
             // After an upgrade of the package, the node may still be running version 0.2.0.
-            if (fitsSnapshot && String.valueOf(e.getMessage()).contains("unknown request \"log-sources\"")) {
-                return printSnapshots(selection.tail(), out);
+            if (!String.valueOf(e.getMessage()).contains(UNKNOWN_REQUEST)) {
+                throw e;
             }
-            throw e;
+            if (!fitsSnapshot) {
+                throw new BadInput(
+                        "the node runs version 0.2.0, which has no --since, --timestamps, --raw or --format:"
+                                + " restart it with this version",
+                        e);
+            }
+            return printSnapshots(selection.tail(), out);
         }
     }
 
