@@ -68,7 +68,7 @@ public record ServiceTasks(
     private static final String CPUS = "tasks.milliCpus";
     private static final String MEMORY = "tasks.memoryBytes";
     private static final String MAX_PER_NODE = "tasks.mostOnNode";
-    private static final String JOB = "tasks.v7.job";
+    private static final String JOB = ServiceEntry.JOB;
     private static final String MAX_CONCURRENT = "tasks.v7.maxConcurrent";
     private static final String USES_DESCRIPTION = "tasks.v7.usesNodeDescription";
 
