@@ -100,6 +100,13 @@ final class Candidate {
         return !isLost && !isUnresponsive && !isShutDown() && !isAway() && node.availability() == Availability.ACTIVE;
     }
 
+    /** Returns whether a global service should run on this node, even if the node is down at the moment. */
+    boolean isMeantFor(ServiceTasks desired) {
+        return node.availability() == Availability.ACTIVE
+                && meetsConstraints(desired)
+                && (TaskKinds.isShutDown(capacity) || !lacksRunnerFor(desired.kind()));
+    }
+
     boolean meetsConstraints(ServiceTasks desired) {
         return violatedConstraint(desired).isEmpty();
     }

@@ -3,6 +3,7 @@ package io.dunlin.cluster.scheduler;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,19 +25,19 @@ record Rescheduling(ServicePlan plan, TaskInspector inspector) {
     private static final Duration RESTART_MARGIN = Duration.ofSeconds(1);
 
     void apply() {
-        if (plan.desired.isGlobal()) {
-            return; // Its slots are tied to their nodes.
-        }
         for (Slot slot : plan.slots.values()) {
             if (slot.isEmpty()) {
                 continue;
             }
             List<TaskEntry> old = plan.outdated(slot);
-            if (slot.tasks.stream().noneMatch(inspector::canStay)) {
-                move(slot, old.isEmpty() ? slot.tasks.getFirst() : old.getFirst());
-            } else if (old.stream().noneMatch(inspector::canStay) && needsFallback(slot)) {
+            boolean canMove = !plan.desired.isGlobal();
+if (slot.tasks.stream().noneMatch(inspector::canStay)) {
+ if (canMove) {
+ move(slot, old.isEmpty() ? slot.tasks.getFirst() : old.getFirst());
+ }
+} else if (old.stream().noneMatch(inspector::canStay) && needsFallback(slot)) {
                 restoreFallback(slot, old);
-            } else if (slot.tasks.size() == 1) {
+            } else if (canMove && slot.tasks.size() == 1) {
                 moveIfFailing(slot, slot.tasks.getFirst());
             }
         }
@@ -125,8 +126,8 @@ record Rescheduling(ServicePlan plan, TaskInspector inspector) {
                 .findFirst()
                 .or(() -> slot.past.stream()
                         .filter(each -> !inspector.isCurrent(each) && plan.failed.contains(slot.key))
-                        .findFirst()
-                        .filter(each -> EmptySlots.hasEndedDuringUpdate(plan, each)));
+                        .filter(each -> EmptySlots.hasEndedDuringUpdate(plan, each))
+ .min(Comparator.comparingInt(each -> each.details().failures())));
         task.map(TaskEntry::run)
                 .filter(run -> EmptySlots.canRunAgain(plan.round, run))
                 .flatMap(run -> plan.select(slot, run))

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The slots of one service, and the changes that the current scheduling step makes to them. {@link TaskPlanner} lists
@@ -159,22 +160,26 @@ final class ServicePlan {
                 && outdated(slot).stream().anyMatch(own -> own.run().equals(task.run()));
     }
 
+    /** Returns whether one batch covers all slots. After a failure, the slots that happen to remain are not a batch. */
     boolean isAllAtOnce() {
-        return desired.isJob()
-                || policy.parallelism() == 0
-                || slots.values().stream()
-                                .filter(this::isLive)
-                                .limit(policy.parallelism() + 1L)
-                                .count()
-                        <= policy.parallelism();
+        if (desired.isJob() || policy.parallelism() == 0) {
+            return true;
+        }
+        // A node that is down counts too, or else each node that is up on its own would be updated without a check.
+        Stream<String> keys = desired.isGlobal()
+                ? round.candidates.values().stream().filter(node -> node.isMeantFor(desired)).map(Candidate::id)
+                : slots.keySet().stream();
+        long live = keys.filter(this::isLive).limit(policy.parallelism() + 1L).count();
+        return live <= policy.parallelism() && (failed.isEmpty() || !isUpdating());
     }
 
     /** Returns whether a slot has a task that may serve requests, or will get one. */
-    private boolean isLive(Slot slot) {
-        boolean hasTask = slot.tasks.stream()
-                .anyMatch(task ->
-                        inspector.isReachable(task) && !(inspector.isCurrent(task) && TaskInspector.isFinished(task)));
-        return hasTask || !finished.contains(slot.key) && (!desired.isGlobal() || slot.isEmpty());
+    private boolean isLive(String key) {
+        Slot slot = slots.get(key);
+        return !finished.contains(key)
+                || slot != null
+                        && slot.tasks.stream()
+                                .anyMatch(task -> inspector.isReachable(task) && !TaskInspector.isFinished(task));
     }
 
     // ------------------------------------------------------------------ changes

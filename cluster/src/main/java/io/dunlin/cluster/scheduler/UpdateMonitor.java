@@ -49,7 +49,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     subject + " paused, because " + failures,
                     progress.startedMillis(),
                     0));
-        } else if (plan.slots.values().stream().allMatch(this::isDone)) {
+        } else if (isComplete()) {
             plan.setProgress(new UpdateProgress(
                     isRollback ? State.ROLLBACK_COMPLETED : State.COMPLETED,
                     subject + " completed" + (plan.failed.isEmpty() ? "" : ", although " + failures),
@@ -57,6 +57,15 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     now));
         }
         return Optional.empty();
+    }
+
+    /** A global service has no slots on nodes that are down, so it needs one verdict from a node that is up. */
+    private boolean isComplete() {
+        boolean isUntested = plan.desired.isGlobal()
+                && plan.finished.isEmpty()
+                && plan.slots.values().stream().flatMap(slot -> slot.tasks.stream()).noneMatch(inspector::isReachable)
+                && plan.round.candidates.values().stream().anyMatch(node -> node.isMeantFor(plan.desired));
+        return !isUntested && plan.slots.values().stream().allMatch(this::isDone);
     }
 
     private boolean isTolerable() {
@@ -90,11 +99,17 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         if (plan.desired.isGlobal() && !slot.isEmpty() && slot.tasks.stream().noneMatch(inspector::isReachable)) {
             return true;
         }
-        return plan.outdated(slot).isEmpty()
-                && !slot.isStopping
-                && (plan.failed.contains(slot.key)
-                        || plan.finished.contains(slot.key)
-                                && slot.tasks.stream().noneMatch(inspector::isReachable)
-                        || slot.tasks.stream().anyMatch(task -> inspector.hasPassed(task, plan.policy.monitor())));
+        if (!plan.outdated(slot).isEmpty() || slot.isStopping) {
+            return false;
+        }
+        // With start-first, a failed task is not the last word: the slot falls back on its old specification.
+        boolean isTolerated = plan.isStopFirst() && plan.failed.contains(slot.key) && !slot.isEmpty();
+        return isTolerated
+                || plan.finished.contains(slot.key) && slot.tasks.stream().allMatch(this::isOver)
+                || slot.tasks.stream().anyMatch(task -> inspector.hasPassed(task, plan.policy.monitor()));
+    }
+
+    private boolean isOver(TaskEntry task) {
+        return TaskInspector.isFinished(task) || !inspector.isReachable(task);
     }
 }

@@ -130,12 +130,16 @@ final class ServiceProblems {
         if (updated.size() == tasks.size() || desired.isJob()) {
             return Optional.empty();
         }
-        if (updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
+        // A leader of release 0.2.0 stops at a failed task without recording it.
+        boolean toleratesFailures = desired.updateConfig().maxFailureRatio() > 0
+                || desired.updateConfig().onFailure() == ServiceTasks.FailureAction.CONTINUE;
+        if (!toleratesFailures && updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
             return Optional.of("a new task has failed");
         }
         if (updated.stream().anyMatch(task -> !task.isRunning() && nowMillis - task.sinceMillis() > STUCK.toMillis())) {
             return Optional.of("a new task has not started");
         }
-        return unplaced.map(_ -> "a new task cannot be scheduled on any node");
+        return unplaced.map(
+                reason -> reason.contains("suitable") ? "a new task cannot be scheduled on any node" : reason);
     }
 }

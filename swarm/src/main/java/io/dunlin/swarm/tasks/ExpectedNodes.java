@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the nodes that are down but expected back, so that their tasks are not rescheduled yet: those that have not
@@ -76,14 +77,21 @@ final class ExpectedNodes {
         return missing;
     }
 
+    /** Returns the nodes that have announced a restart. */
+    static Set<String> restarting(ClusterState state) {
+        return state.capacities().entrySet().stream()
+                .filter(node -> node.getValue().kinds().contains(TaskKinds.RESTARTING))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the lost nodes, except for those that have announced a restart and may still complete it. */
-    Set<String> overdue(ClusterState state, Set<String> lost) {
+    Set<String> overdue(Set<String> lost, Set<String> restarting) {
         long now = host.nanoClock().getAsLong();
         lostSince.keySet().retainAll(lost);
         var overdue = new HashSet<String>();
         for (String node : lost) {
-            NodeCapacity capacity = state.capacities().get(node);
-            boolean isRestarting = capacity != null && capacity.kinds().contains(TaskKinds.RESTARTING);
+            boolean isRestarting = restarting.contains(node);
             if (now - lostSince.computeIfAbsent(node, _ -> now) >= RESTART_GRACE.toNanos() || !isRestarting) {
                 overdue.add(node);
             }

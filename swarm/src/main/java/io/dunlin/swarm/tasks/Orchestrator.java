@@ -105,6 +105,7 @@ public final class Orchestrator implements AutoCloseable {
     private TaskTimers timers;
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
+    private Set<String> restarting = Set.of();
     private long activeSince;
     private long lastSuccess;
     private Map<String, String> waiting = new HashMap<>();
@@ -210,13 +211,7 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private void schedule(ClusterStore manager, Set<String> awaited) throws IOException {
-        PlanInputs now = manager.read(state -> {
-            if (state.changes() != lastInputs.changes()) {
-                timers.update(state);
-            }
-            return new PlanInputs(
-                    state.changes(), expected.overdue(state, lost.current()), timers.unresponsiveNodes(), awaited);
-        });
+        PlanInputs now = manager.read(state -> observe(state, awaited));
         boolean isDue = nextPlanAt != Long.MAX_VALUE && host.nanoClock().getAsLong() - nextPlanAt >= 0;
         if (now.equals(lastInputs) && !isDue || !haveNodesReported(manager, now.lost())) {
             return;
@@ -240,6 +235,16 @@ public final class Orchestrator implements AutoCloseable {
             named.put("service " + name(manager, error.getKey()) + " cannot be scheduled", error.getValue());
         }
         serviceErrors.replace(named);
+    }
+
+    private PlanInputs observe(ClusterState state, Set<String> awaited) {
+        if (state.changes() != lastInputs.changes()) {
+            timers.update(state);
+            restarting = ExpectedNodes.restarting(state);
+        }
+        Set<String> down = lost.current();
+        timers.setSilent(Stream.of(down, awaited, restarting).flatMap(Set::stream).collect(Collectors.toSet()));
+        return new PlanInputs(state.changes(), expected.overdue(down, restarting), timers.unresponsiveNodes(), awaited);
     }
 
     private Step plan(ClusterState state, PlanInputs inputs) {

@@ -41,6 +41,9 @@ final class TaskTimers {
     /** When each service's update began or was resumed, keyed by service ID. Only changes of the value matter. */
     private Map<String, Long> updates = Map.of();
 
+    /** The nodes that cannot report at the moment. */
+    private Set<String> silent = Set.of();
+
     private long generation;
 
     /** The observations of one task. All times are values of the monotonic clock. */
@@ -63,15 +66,11 @@ final class TaskTimers {
             firstSeen = phaseSince = requestSince = lastFailure = judgedSince = now;
         }
 
-        void update(TaskEntry next, long now) {
+        void update(TaskEntry next, boolean isSilent, long now) {
             int crashes = next.details().failures() - task.details().failures();
             boolean isNewFailure = crashes > 0 || isFailed(next) && !isFailed(task);
             if (next.phase() != task.phase() || isNewFailure) {
-                if (task.phase() == TaskPhase.RUNNING) {
-                    longestRun = Math.max(longestRun, now - phaseSince);
-                }
-                failures = recentFailures(now);
-                phaseSince = now;
+                endPhase(!isSilent, now);
             }
             if (isNewFailure) {
                 // A worker is not trusted, so the sum must not overflow.
@@ -83,6 +82,15 @@ final class TaskTimers {
                 requestSince = now;
             }
             task = next;
+        }
+
+        /** Restarts the phase timer. An uptime counts only if the node could have reported a failure. */
+        void endPhase(boolean isConfirmed, long now) {
+            if (isConfirmed && task.phase() == TaskPhase.RUNNING) {
+                longestRun = Math.max(longestRun, now - phaseSince);
+            }
+            failures = recentFailures(now);
+            phaseSince = now;
         }
 
         int recentFailures(long now) {
@@ -132,7 +140,7 @@ final class TaskTimers {
                 timer.hasFailed = false;
                 timer.judgedSince = now;
             }
-            timer.update(task, now);
+            timer.update(task, silent.contains(task.node()), now);
             timer.generation = generation;
             timer.lastSeen = now;
         }
@@ -143,6 +151,24 @@ final class TaskTimers {
             }
         }
         timers.values().removeIf(timer -> now - timer.lastSeen > KEEP_NANOS);
+    }
+
+    /**
+     * Sets the nodes that are down or restarting. When such a node returns, its tasks are still in the phases that it
+     * last reported, so their uptimes start over.
+     */
+    void setSilent(Set<String> nodes) {
+        if (nodes.equals(silent)) {
+            return;
+        }
+        long now = nanoClock.getAsLong();
+        for (Timer timer : timers.values()) {
+            boolean wasSilent = silent.contains(timer.task.node());
+            if (wasSilent != nodes.contains(timer.task.node())) {
+                timer.endPhase(!wasSilent, now);
+            }
+        }
+        silent = nodes;
     }
 
     /** Returns the IDs of the nodes that have not acknowledged a task assignment or a stop request in time. */

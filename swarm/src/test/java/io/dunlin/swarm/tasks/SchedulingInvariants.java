@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.TaskCounts;
+import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
@@ -135,12 +136,12 @@ final class SchedulingInvariants {
         List<TaskEntry> wanted = swarm.tasks(WEB).stream().filter(TaskEntry::isWanted).toList();
         for (TaskEntry task : before) {
             if (task.isWanted() && wanted.stream().noneMatch(each -> each.id().equals(task.id()))) {
-                checkStop(task, before, wanted);
+                checkStop(task, wanted);
             }
         }
     }
 
-    private void checkStop(TaskEntry task, List<TaskEntry> before, List<TaskEntry> wanted) {
+    private void checkStop(TaskEntry task, List<TaskEntry> wanted) {
         ServiceTasks desired = ServiceTasks.of(swarm.service(WEB));
         if (isBad(task.run()) || !isBad(desired.run())) {
             return;
@@ -149,13 +150,12 @@ final class SchedulingInvariants {
         if (wanted.stream().anyMatch(this::isHealthy)) {
             return;
         }
-        boolean isDrained = swarm.read(state -> state.node(task.node()).orElseThrow().availability()) == Availability.DRAIN;
-        if (isDrained || !isKnown(task) || !isHealthy(task)) {
+        if (isDrained(task) || !isKnown(task) || !isHealthy(task)) {
             return; // It was evicted rather than updated, and checkRecovery expects it back.
         }
         int parallelism = desired.updateConfig().parallelism();
         long slots = desired.isGlobal()
-                ? before.stream().filter(each -> each.isWanted() && isKnown(each)).count()
+                ? swarm.hosts.stream().filter(this::isEligible).count()
                 : desired.replicas();
         boolean isAllAtOnce = isStopFirst && (parallelism == 0 || parallelism >= slots);
         boolean isMisled = wanted.stream().anyMatch(each -> each.phase() == TaskPhase.RUNNING && !isKnown(each));
@@ -166,6 +166,17 @@ final class SchedulingInvariants {
 
     private static boolean isBad(String run) {
         return Behavior.of(TaskSettings.read(run)).isBad();
+    }
+
+    private boolean isDrained(TaskEntry task) {
+        return swarm.read(state -> state.node(task.node()).orElseThrow().availability()) == Availability.DRAIN;
+    }
+
+    /** Returns whether a host is active, and has not withdrawn its runner. */
+    private boolean isEligible(SimulatedHost host) {
+        String id = host.member.node();
+        return swarm.read(state -> state.node(id).orElseThrow().availability() == Availability.ACTIVE
+                && (!state.capacities().get(id).kinds().isEmpty() || TaskKinds.isShutDown(state.capacities().get(id))));
     }
 
     private boolean isKnown(TaskEntry task) {

@@ -6,7 +6,7 @@ import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.Readiness;
+import io.dunlin.lb.Readiness;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
