@@ -17,6 +17,8 @@ module io.dunlin.cluster {
             io.dunlin.swarm;
     exports io.dunlin.cluster.scheduler to
             io.dunlin.swarm;
+    exports io.dunlin.cluster.scheduler.plan to
+            io.dunlin.swarm;
     exports io.dunlin.cluster.raft to
             io.dunlin.swarm;
 

@@ -64,7 +64,7 @@ public record Constraint(String key, boolean isEqual, String value) {
     }
 
     /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
-    static String valueOf(ClusterState state, NodeEntry node, String key) {
+    public static String valueOf(ClusterState state, NodeEntry node, String key) {
         NodeDescription description = state.description(node.id());
         return switch (key) {
             case "node.id" -> node.id();

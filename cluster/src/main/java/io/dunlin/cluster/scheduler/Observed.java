@@ -41,7 +41,7 @@ public record Observed(Set<String> lost, Set<String> unresponsive, Set<String> a
         public static final Duration NEVER_RAN = Duration.ofNanos(-1);
 
         /** Estimates the observations from the time at which the task's current phase began. */
-        static Task estimate(TaskEntry task, long nowMillis) {
+        public static Task estimate(TaskEntry task, long nowMillis) {
             Duration time = task.phase() == TaskPhase.ASSIGNED
                     ? Duration.ZERO
                     : Duration.ofMillis(Math.max(0, nowMillis - task.sinceMillis()));

@@ -16,24 +16,24 @@ import java.util.TreeSet;
  * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore carry
  * a stamp of the specification that they describe, and are ignored if it does not match.
  */
-final class Progress {
+public final class Progress {
     /** The slots that get no further task: theirs has completed, or may run only once. */
-    static final String FINISHED = "finished";
+    public static final String FINISHED = "finished";
 
     /** The slots whose task has exited with code 0. */
-    static final String SUCCEEDED = "succeeded";
+    public static final String SUCCEEDED = "succeeded";
 
     /** The slots whose new task has failed during the current update. */
-    static final String FAILED = "failed";
+    public static final String FAILED = "failed";
 
     /** The slots of a replicated service, if scaling down has left gaps in their numbers. */
-    static final String SLOTS = "slots";
+    public static final String SLOTS = "slots";
 
     /** The slots that an update or a scale-down has emptied. Their next task does not continue their last one. */
-    static final String VACATED = "vacated";
+    public static final String VACATED = "vacated";
 
     /** Orders slot numbers numerically. The node IDs of a global service's slots all have the same length. */
-    static final Comparator<String> SLOT_ORDER =
+    public static final Comparator<String> SLOT_ORDER =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     private static final String PREFIX = "renewal.progress.";
@@ -62,11 +62,11 @@ final class Progress {
     }
 
     /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */
-    static long changedMillis(Map<String, String> settings) {
+    public static long changedMillis(Map<String, String> settings) {
         return ServiceTasks.number(settings, CHANGED);
     }
 
-    static boolean isRolledBack(Map<String, String> settings) {
+    public static boolean isRolledBack(Map<String, String> settings) {
         return settings.containsKey(ROLLED_BACK);
     }
 
@@ -97,7 +97,7 @@ final class Progress {
     }
 
     /** Returns a modifiable set of slots, each of which is a slot number or a node ID. */
-    static SortedSet<String> slots(Map<String, String> settings, String name) {
+    public static SortedSet<String> slots(Map<String, String> settings, String name) {
         var slots = new TreeSet<>(SLOT_ORDER);
         for (String word : get(settings, name).split(" ", -1)) {
             int range = word.indexOf(RANGE);
@@ -115,7 +115,7 @@ final class Progress {
     }
 
     /** Stores a set of slots. Consecutive numbers are written as a range, such as {@code 1..500}. */
-    static void putSlots(Map<String, String> settings, String name, Collection<String> slots) {
+    public static void putSlots(Map<String, String> settings, String name, Collection<String> slots) {
         Set<String> sorted = new TreeSet<>(SLOT_ORDER);
         sorted.addAll(slots);
         var words = new ArrayList<String>();

@@ -273,7 +273,7 @@ public record ServiceTasks(
         return rollBack(settings, UpdateProgress.started(true, nowMillis));
     }
 
-    static SortedMap<String, String> rollBack(SortedMap<String, String> settings, UpdateProgress progress) {
+    public static SortedMap<String, String> rollBack(SortedMap<String, String> settings, UpdateProgress progress) {
         String run = settings.get(ServiceEntry.PREVIOUS_RUN);
         if (run == null) {
             return Collections.emptySortedMap();

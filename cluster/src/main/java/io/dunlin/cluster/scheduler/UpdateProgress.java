@@ -47,7 +47,7 @@ public record UpdateProgress(State state, String message, long startedMillis, lo
         return read(service.settings());
     }
 
-    static Optional<UpdateProgress> read(Map<String, String> settings) {
+    public static Optional<UpdateProgress> read(Map<String, String> settings) {
         String name = Progress.get(settings, STATE);
         return Arrays.stream(State.values())
                 .filter(state -> state.name().equals(name))
@@ -61,7 +61,7 @@ public record UpdateProgress(State state, String message, long startedMillis, lo
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
 
-    static UpdateProgress started(boolean isRollback, long nowMillis) {
+    public static UpdateProgress started(boolean isRollback, long nowMillis) {
         return isRollback
                 ? new UpdateProgress(State.ROLLBACK_STARTED, "rollback in progress", nowMillis, 0)
                 : new UpdateProgress(State.UPDATING, "update in progress", nowMillis, 0);
@@ -80,7 +80,7 @@ public record UpdateProgress(State state, String message, long startedMillis, lo
         });
     }
 
-    void writeTo(Map<String, String> settings) {
+    public void writeTo(Map<String, String> settings) {
         Progress.put(settings, STATE, state.name());
         Progress.put(settings, MESSAGE, message);
         Progress.put(settings, STARTED, Long.toString(startedMillis));

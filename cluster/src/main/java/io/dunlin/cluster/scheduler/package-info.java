@@ -1,6 +1,6 @@
 /**
- * The scheduler, which assigns the tasks of services to nodes. It is a pure function: the same nodes, services and
- * tasks yield the same plan.
+ * The scheduler's inputs: the desired state and the progress of a service's tasks, as they are stored in its settings,
+ * and the leader's observations.
  */
 @NullMarked
 package io.dunlin.cluster.scheduler;

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.TaskPlanner;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.daemon.api.ControlServer;

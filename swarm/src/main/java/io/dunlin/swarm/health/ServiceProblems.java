@@ -2,8 +2,8 @@ package io.dunlin.swarm.health;
 
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.TaskPlanner;
 import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;

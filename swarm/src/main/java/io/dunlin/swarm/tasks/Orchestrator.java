@@ -6,9 +6,9 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.TaskPlanner;
-import io.dunlin.cluster.scheduler.TaskPlanner.Step;
 import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner.Step;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
@@ -243,7 +243,8 @@ public final class Orchestrator implements AutoCloseable {
             restarting = ExpectedNodes.restarting(state);
         }
         Set<String> down = lost.current();
-        timers.setSilent(Stream.of(down, awaited, restarting).flatMap(Set::stream).collect(Collectors.toSet()));
+        timers.setSilent(
+                Stream.of(down, awaited, restarting).flatMap(Set::stream).collect(Collectors.toSet()));
         return new PlanInputs(state.changes(), expected.overdue(down, restarting), timers.unresponsiveNodes(), awaited);
     }
 

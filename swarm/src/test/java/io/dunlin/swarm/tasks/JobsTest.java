@@ -2,7 +2,7 @@ package io.dunlin.swarm.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.TaskCounts;
+import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Role;
@@ -23,11 +23,13 @@ class JobsTest {
 
     private List<TaskEntry> running() {
         agents.run(3);
-        return agents.wanted().stream().filter(task -> task.phase() == TaskPhase.RUNNING).toList();
+        return agents.wanted().stream()
+                .filter(task -> task.phase() == TaskPhase.RUNNING)
+                .toList();
     }
 
     private void remove(String node) {
-        swarm.commit(swarm.leader, new Command.RemoveNode(agents.nodes.get(node).node(), false));
+        swarm.commit(swarm.leader, new Command.RemoveNode(agents.member(node).node(), false));
     }
 
     @Test

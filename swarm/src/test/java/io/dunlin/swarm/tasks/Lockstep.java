@@ -14,7 +14,9 @@ import java.util.Random;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs real threads on virtual time, one at a time and in an order that a seed determines. A thread keeps its turn until
@@ -35,17 +37,21 @@ final class Lockstep implements ThreadFactory {
     private long now;
 
     /** The thread whose turn it is. Writing it publishes all other fields to that thread. */
-    private volatile Actor turn;
+    private volatile @Nullable Actor turn;
 
-    private volatile Throwable failure;
+    private volatile @Nullable Throwable failure;
 
     private record Event(long millis, long sequence, Runnable action) {}
 
     private static final class Actor {
-        Thread thread;
+        final Thread thread;
         long wakeAt;
         boolean isDone;
         private boolean isInterrupted; // guarded by this
+
+        Actor(Consumer<Actor> code) {
+            thread = Thread.ofVirtual().unstarted(() -> code.accept(this));
+        }
 
         /** Moves the thread's interrupt status into a field, because an interrupted thread cannot park. */
         synchronized void absorbInterrupt() {
@@ -95,8 +101,7 @@ final class Lockstep implements ThreadFactory {
 
     @Override
     public Thread newThread(Runnable code) {
-        var actor = new Actor();
-        actor.thread = Thread.ofVirtual().unstarted(() -> {
+        var added = new Actor(actor -> {
             awaitTurn(actor);
             try {
                 if (actor.takeInterrupt()) {
@@ -110,8 +115,8 @@ final class Lockstep implements ThreadFactory {
                 endTurn();
             }
         });
-        actors.add(actor);
-        return actor.thread;
+        actors.add(added);
+        return added.thread;
     }
 
     void sleep(Duration time) throws InterruptedException {
@@ -182,8 +187,11 @@ final class Lockstep implements ThreadFactory {
         }
         if (actor.isDone) {
             actors.remove(actor);
-            while (actor.thread.isAlive()) { // The next thread may ask whether this one is alive.
-                Thread.yield();
+            try {
+                actor.thread.join(); // The next thread may ask whether this one is alive.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("the simulation was interrupted", e);
             }
         }
         Throwable thrown = failure;

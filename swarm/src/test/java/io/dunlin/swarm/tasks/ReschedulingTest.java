@@ -47,9 +47,20 @@ class ReschedulingTest {
         create(TaskSpec.program("broken"), Replicas.of(1));
         assertThat(agents.ended()).isEqualTo(2);
         agents.run(40);
-        assertThat(agents.ended()).as("moves within 48 failures on the last node").isEqualTo(2);
+        assertThat(agents.ended())
+                .as("moves within 48 failures on the last node")
+                .isEqualTo(2);
         agents.run(10);
         assertThat(agents.ended()).isEqualTo(3);
+    }
+
+    @Test
+    void theReplacementOfALostTaskMovesOnIfItFails() {
+        create(V1, Replicas.of(1));
+        agents.setUp(firstNode(), false);
+        agents.fails = (_, _) -> agents.ended() == 0;
+        agents.run(10);
+        assertThat(agents.wanted()).singleElement().matches(task -> task.isRunning() && task.attempts() == 3);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.Availability;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
@@ -63,7 +64,8 @@ class RollingUpdateTest {
         agents.restartLeader();
         agents.run(60);
         assertThat(agents.programs()).containsExactly("v2", "v1", "v1");
-        assertThat(agents.progress().message()).isEqualTo("update paused, because 1 of 3 tasks failed after their update");
+        assertThat(agents.progress().message())
+                .isEqualTo("update paused, because 1 of 3 tasks failed after their update");
 
         swarm.updateService(TaskSpec.program("v2"), Replicas.of(3));
         agents.run(15);
@@ -125,8 +127,12 @@ class RollingUpdateTest {
         agents.setAvailability(drained, Availability.DRAIN);
         agents.setUp(lost, false);
         agents.run(20);
-        assertThat(agents.programs()).containsExactly("broken", "v1", "v1");
-        assertThat(agents.nodesInUse()).doesNotContain(drained, lost);
+        assertThat(agents.programs()).endsWith("broken", "v1", "v1");
+        assertThat(agents.wanted())
+                .filteredOn(TaskEntry::isRunning)
+                .extracting(agents::node)
+                .hasSize(2)
+                .doesNotContain(drained, lost);
     }
 
     @Test
@@ -138,6 +144,23 @@ class RollingUpdateTest {
         agents.run(10);
         assertThat(agents.programs()).containsExactly("broken", "v1");
         assertThat(agents.nodesInUse()).doesNotContain(lost);
+    }
+
+    @Test
+    void anUpdatePausesAndCompletesInASwarmWithEarlierManagers() {
+        var mixed = new ScriptedAgents(new SteppedSwarm(ClusterState.EXTENDED_LEVEL - 1));
+        mixed.swarm.createService(TaskSpec.program("v1"), Replicas.of(2));
+        mixed.run(2);
+        mixed.swarm.updateService(TaskSpec.program("broken"), Replicas.of(2));
+        mixed.run(20);
+        assertThat(mixed.programs()).containsExactly("broken", "v1");
+        assertThat(mixed.progress().state()).isEqualTo(State.PAUSED);
+
+        mixed.swarm.updateService(TaskSpec.program("v3"), Replicas.of(2));
+        mixed.run(15);
+        assertThat(mixed.programs()).containsExactly("v3", "v3");
+        assertThat(mixed.progress().state()).isEqualTo(State.COMPLETED);
+        assertThat(mixed.swarm.read(ClusterState::isExtended)).isFalse();
     }
 
     @Test

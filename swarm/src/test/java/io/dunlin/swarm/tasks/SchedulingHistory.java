@@ -72,7 +72,8 @@ final class SchedulingHistory {
                 .failureAction(pick(UpdatePolicy.FailureAction.values()))
                 .startFirst(isStartFirst || sabotage == Sabotage.IGNORES_ORDER);
         web = (random.nextInt(6) == 0 ? Replicas.onEveryNode() : Replicas.of(1 + random.nextInt(4))).update(policy);
-        batch = pick(Replicas.job(3).maxConcurrent(2), Replicas.globalJob(), isRunOnce ? Replicas.of(2) : Replicas.job(2));
+        batch = pick(
+                Replicas.job(3).maxConcurrent(2), Replicas.globalJob(), isRunOnce ? Replicas.of(2) : Replicas.job(2));
     }
 
     @SafeVarargs
@@ -134,7 +135,8 @@ final class SchedulingHistory {
             }
         } else if (action == 3) { // This also resumes a paused update.
             web = web.isOnEveryNode() ? web : web.count(1 + random.nextInt(4));
-            swarm.deploy(WEB, TaskSettings.read(ServiceTasks.of(swarm.service(WEB)).run()), web);
+            swarm.deploy(
+                    WEB, TaskSettings.read(ServiceTasks.of(swarm.service(WEB)).run()), web);
         } else {
             Behavior behavior = pick(Behavior.values());
             swarm.deploy(WEB, (behavior == Behavior.COMPLETES ? Behavior.CRASHES : behavior).spec(versions++), web);
@@ -214,7 +216,8 @@ final class SchedulingHistory {
         await(() -> invariants.divergence().isEmpty());
         time.run(3000); // A task of the batch service may just be starting, or reporting its exit.
         await(() -> invariants.divergence().isEmpty());
-        invariants.require(invariants.divergence().isEmpty(), SchedulingInvariants.NOT_CONVERGED, invariants.divergence());
+        invariants.require(
+                invariants.divergence().isEmpty(), SchedulingInvariants.NOT_CONVERGED, invariants.divergence());
         time.run(6000);
         int plans = swarm.read(ClusterState::taskPlans);
         time.run(10_000);

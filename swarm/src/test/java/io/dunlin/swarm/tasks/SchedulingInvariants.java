@@ -1,9 +1,8 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.TaskCounts;
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
@@ -93,7 +92,10 @@ final class SchedulingInvariants {
             require(!other.task.equals(process.task), RUNS_TWICE, process);
             if (other.slot.equals(process.slot) && (isStopFirst || process.service.equals(BATCH))) {
                 // A task is replaced without its node's confirmation only if that node had a fault at the time.
-                long since = Math.max(assignedAt.get(process.task), assignedAt.get(other.task)) - LAG_MILLIS;
+                long since = Math.max(
+                                assignedAt.getOrDefault(process.task, now()),
+                                assignedAt.getOrDefault(other.task, now()))
+                        - LAG_MILLIS;
                 count("overlaps with an unreachable node");
                 require(
                         !other.host.isUndisturbedSince(since) || !process.host.isUndisturbedSince(since),
@@ -125,7 +127,8 @@ final class SchedulingInvariants {
             }
         }
         long latest = swarm.read(ClusterState::changes);
-        if (latest == changes || before.isEmpty() && swarm.read(ClusterState::tasks).isEmpty()) {
+        if (latest == changes
+                || before.isEmpty() && swarm.read(ClusterState::tasks).isEmpty()) {
             return;
         }
         changes = latest;
@@ -133,7 +136,8 @@ final class SchedulingInvariants {
         UpdateProgress.of(swarm.service(WEB))
                 .filter(update -> statuses.add(update.state() + " " + update.startedMillis()))
                 .ifPresent(update -> count(update.state().name()));
-        List<TaskEntry> wanted = swarm.tasks(WEB).stream().filter(TaskEntry::isWanted).toList();
+        List<TaskEntry> wanted =
+                swarm.tasks(WEB).stream().filter(TaskEntry::isWanted).toList();
         for (TaskEntry task : before) {
             if (task.isWanted() && wanted.stream().noneMatch(each -> each.id().equals(task.id()))) {
                 checkStop(task, wanted);
@@ -147,17 +151,18 @@ final class SchedulingInvariants {
             return;
         }
         count("good tasks stopped during a bad update");
+        int parallelism = desired.updateConfig().parallelism();
+        long slots = desired.isGlobal()
+                ? swarm.hosts.stream().filter(this::isEligible).count()
+                : desired.replicas();
+        boolean isAllAtOnce = isStopFirst && (parallelism == 0 || parallelism >= slots);
+        mustRecover &= !isAllAtOnce || isDrained(task);
         if (wanted.stream().anyMatch(this::isHealthy)) {
             return;
         }
         if (isDrained(task) || !isKnown(task) || !isHealthy(task)) {
             return; // It was evicted rather than updated, and checkRecovery expects it back.
         }
-        int parallelism = desired.updateConfig().parallelism();
-        long slots = desired.isGlobal()
-                ? swarm.hosts.stream().filter(this::isEligible).count()
-                : desired.replicas();
-        boolean isAllAtOnce = isStopFirst && (parallelism == 0 || parallelism >= slots);
         boolean isMisled = wanted.stream().anyMatch(each -> each.phase() == TaskPhase.RUNNING && !isKnown(each));
         require(isAllAtOnce || isMisled, LAST_HEALTHY, task.shortId());
         count(isAllAtOnce ? "last tasks stopped all at once" : "last tasks stopped before a fault was detected");
@@ -172,11 +177,11 @@ final class SchedulingInvariants {
         return swarm.read(state -> state.node(task.node()).orElseThrow().availability()) == Availability.DRAIN;
     }
 
-    /** Returns whether a host is active, and has not withdrawn its runner. */
     private boolean isEligible(SimulatedHost host) {
-        String id = host.member.node();
-        return swarm.read(state -> state.node(id).orElseThrow().availability() == Availability.ACTIVE
-                && (!state.capacities().get(id).kinds().isEmpty() || TaskKinds.isShutDown(state.capacities().get(id))));
+        return host.isUndisturbedSince(now() - LAG_MILLIS)
+                && swarm.read(state ->
+                                state.node(host.member.node()).orElseThrow().availability())
+                        == Availability.ACTIVE;
     }
 
     private boolean isKnown(TaskEntry task) {
@@ -221,11 +226,14 @@ final class SchedulingInvariants {
         if (swarm.tasks(WEB).size() != replicas || !swarm.tasks(WEB).stream().allMatch(TaskEntry::isRunning)) {
             return "the managers list " + swarm.tasks(WEB);
         }
-        if (UpdateProgress.of(swarm.service(WEB)).filter(update -> update.state().isCompleted()).isEmpty()) {
+        if (UpdateProgress.of(swarm.service(WEB))
+                .filter(update -> update.state().isCompleted())
+                .isEmpty()) {
             return "the update is " + UpdateProgress.of(swarm.service(WEB));
         }
         ServiceTasks batch = ServiceTasks.of(swarm.service(BATCH));
-        TaskCounts counts = swarm.read(state -> TaskCounts.of(state, swarm.service(BATCH), swarm.tasks(BATCH), Set.of()));
+        TaskCounts counts =
+                swarm.read(state -> TaskCounts.of(state, swarm.service(BATCH), swarm.tasks(BATCH), Set.of()));
         if (!isRunOnce && counts.completed() != (batch.isGlobal() ? swarm.hosts.size() : batch.replicas())) {
             return "the job has " + counts;
         }

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
  * {@link SchedulingInvariants}. To repeat one history, pass {@code -Ddunlin.seed=N -Ddunlin.histories=1}.
  */
 class SchedulingSimulationTest {
-    private static final int HISTORIES = Integer.getInteger("dunlin.histories", Boolean.getBoolean("dunlin.long") ? 1000 : 100);
+    private static final int HISTORIES =
+            Integer.getInteger("dunlin.histories", Boolean.getBoolean("dunlin.long") ? 1000 : 100);
     private static final long FIRST_SEED = Long.getLong("dunlin.seed", 0);
 
     /** Runs a history on a virtual thread, which hands turns to the agents' threads much faster than a platform thread. */
@@ -62,7 +63,9 @@ class SchedulingSimulationTest {
 
     @Test
     void aSeedDeterminesItsHistory() throws InterruptedException {
-        assertThat(run(1, Sabotage.NONE).swarm.trace).hasSizeGreaterThan(50).isEqualTo(run(1, Sabotage.NONE).swarm.trace);
+        assertThat(run(1, Sabotage.NONE).swarm.trace)
+                .hasSizeGreaterThan(50)
+                .isEqualTo(run(1, Sabotage.NONE).swarm.trace);
     }
 
     @Test
@@ -76,7 +79,9 @@ class SchedulingSimulationTest {
     private static void assertDetected(Sabotage sabotage, String violation) throws InterruptedException {
         long seed = 0;
         while (!run(seed, sabotage).invariants.violation.startsWith(violation)) {
-            assertThat(++seed).as("histories in which %s went unnoticed", sabotage).isLessThan(200);
+            assertThat(++seed)
+                    .as("histories in which %s went unnoticed", sabotage)
+                    .isLessThan(200);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.MemoryClusterMember;
-import io.dunlin.cluster.scheduler.TaskCounts;
 import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,7 +29,7 @@ import java.util.function.BiPredicate;
 final class ScriptedAgents {
     static final NodeCapacity CAPACITY = new NodeCapacity(List.of(TaskSpec.PROGRAM), new Resources(1000, 1 << 30));
 
-    final SteppedSwarm swarm = new SteppedSwarm();
+    final SteppedSwarm swarm;
     final Map<String, MemoryClusterMember> nodes = new TreeMap<>();
 
     /** Tells from a program's and a node's name whether the task fails. It then does so once per second. */
@@ -38,6 +39,11 @@ final class ScriptedAgents {
     private Orchestrator orchestrator;
 
     ScriptedAgents() {
+        this(new SteppedSwarm());
+    }
+
+    ScriptedAgents(SteppedSwarm swarm) {
+        this.swarm = swarm;
         report(swarm.leader, new NodeCapacity(List.of(), CAPACITY.resources()));
         for (String name : List.of("x", "y", "z")) {
             nodes.put(name, swarm.join(name, Role.WORKER));
@@ -47,21 +53,25 @@ final class ScriptedAgents {
         restartLeader();
     }
 
+    MemoryClusterMember member(String node) {
+        return Objects.requireNonNull(nodes.get(node), node);
+    }
+
     void restartLeader() {
         orchestrator = new Orchestrator(swarm.leader, swarm.host, () -> up, _ -> {});
     }
 
     void setUp(String node, boolean isUp) {
-        nodes.get(node).cutOff(!isUp);
+        member(node).cutOff(!isUp);
         var _ = isUp ? up.add(node) : up.remove(node);
     }
 
     void setAvailability(String node, Availability availability) {
-        swarm.commit(swarm.leader, new Command.SetNode(nodes.get(node).node(), availability, new TreeMap<>()));
+        swarm.commit(swarm.leader, new Command.SetNode(member(node).node(), availability, new TreeMap<>()));
     }
 
     void report(String node, NodeCapacity capacity) {
-        report(nodes.get(node), capacity);
+        report(member(node), capacity);
     }
 
     private void report(MemoryClusterMember member, NodeCapacity capacity) {
@@ -70,7 +80,7 @@ final class ScriptedAgents {
 
     void report(TaskEntry task, TaskPhase phase, TaskDetails details) {
         var report = new TaskReport(task.id(), phase, "", details);
-        swarm.commit(nodes.get(node(task)), new Command.ReportTasks(task.node(), List.of(report)));
+        swarm.commit(member(node(task)), new Command.ReportTasks(task.node(), List.of(report)));
     }
 
     void exit(TaskEntry task, int code) {

@@ -4,9 +4,9 @@ import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.lb.Readiness;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.lb.Readiness;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A worker with a real {@link TaskAgent}. Its processes, its connection to the managers and its faults are simulated. */
 final class SimulatedHost {
@@ -37,7 +38,7 @@ final class SimulatedHost {
     /** The assignments on the host's disk. */
     private Assignments stored;
 
-    private Incarnation node;
+    private @Nullable Incarnation node;
     private long nextDeliveryAt;
     private boolean isPartitioned;
     private boolean isEngineDown;
@@ -62,7 +63,7 @@ final class SimulatedHost {
     private void deliver(Assignments assignments) {
         nextDeliveryAt = Math.max(nextDeliveryAt, time.now() + latency());
         time.after(nextDeliveryAt - time.now(), () -> {
-            if (isConnected()) {
+            if (node != null && !isPartitioned) {
                 stored = assignments;
                 List.copyOf(node.listeners).forEach(listener -> listener.accept(assignments));
             }
@@ -188,7 +189,7 @@ final class SimulatedHost {
         }
 
         @SuppressWarnings("unchecked")
-        private Object call(Method method, Object[] arguments) throws Throwable {
+        private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
             switch (method.getName()) {
                 case "assignments" -> {
                     return Optional.of(stored);

@@ -103,7 +103,10 @@ final class SimulatedSwarm {
     }
 
     private Set<String> gossipMembers() {
-        return hosts.stream().filter(SimulatedHost::isInGossip).map(host -> host.name).collect(Collectors.toSet());
+        return hosts.stream()
+                .filter(SimulatedHost::isInGossip)
+                .map(host -> host.name)
+                .collect(Collectors.toSet());
     }
 
     // ------------------------------------------------------------------ the operator
@@ -131,9 +134,10 @@ final class SimulatedSwarm {
                 : ServiceSettings.entry(name, NETWORK, ServiceSpec.named(name).port(80));
         SortedMap<String, String> settings = TaskSettings.of(spec, replicas)
                 .applyTo(entry.settings(), time.host.clock().millis());
-        commit(exists
-                ? new Command.UpdateService(name, List.of(), settings)
-                : new Command.CreateService(entry.settings(settings)));
+        commit(
+                exists
+                        ? new Command.UpdateService(name, List.of(), settings)
+                        : new Command.CreateService(entry.settings(settings)));
     }
 
     void setAvailability(SimulatedHost host, Availability availability) {

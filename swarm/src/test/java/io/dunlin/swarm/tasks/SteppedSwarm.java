@@ -39,8 +39,12 @@ final class SteppedSwarm {
     private final MemoryManagers managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
 
     SteppedSwarm() {
+        this(ClusterState.NEWEST_LEVEL);
+    }
+
+    SteppedSwarm(int level) {
         leader = join("a", Role.MANAGER);
-        commit(leader, new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
+        commit(leader, new Command.RaiseLevel(level));
         commit(leader, new Command.CreateNetwork(NetworkEntry.of(NETWORK, NETWORK)));
     }
 

@@ -1,5 +1,8 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Progress;
+import io.dunlin.cluster.scheduler.placement.Candidate;
+import io.dunlin.cluster.scheduler.placement.Requirements;
 import io.dunlin.cluster.state.TaskEntry;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,9 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Progress;
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.ServiceTasks.FailureAction;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
@@ -63,7 +66,9 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
     private boolean isComplete() {
         boolean isUntested = plan.desired.isGlobal()
                 && plan.finished.isEmpty()
-                && plan.slots.values().stream().flatMap(slot -> slot.tasks.stream()).noneMatch(inspector::isReachable)
+                && plan.slots.values().stream()
+                        .flatMap(slot -> slot.tasks.stream())
+                        .noneMatch(inspector::isReachable)
                 && plan.round.candidates.values().stream().anyMatch(node -> node.isMeantFor(plan.desired));
         return !isUntested && plan.slots.values().stream().allMatch(this::isDone);
     }

@@ -1,6 +1,13 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.Progress;
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
+import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.placement.Candidate;
+import io.dunlin.cluster.scheduler.placement.NodeSelector;
+import io.dunlin.cluster.scheduler.placement.Requirements;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
@@ -165,21 +172,17 @@ final class ServicePlan {
         if (desired.isJob() || policy.parallelism() == 0) {
             return true;
         }
-        // A node that is down counts too, or else each node that is up on its own would be updated without a check.
-        Stream<String> keys = desired.isGlobal()
-                ? round.candidates.values().stream().filter(node -> node.isMeantFor(desired)).map(Candidate::id)
-                : slots.keySet().stream();
-        long live = keys.filter(this::isLive).limit(policy.parallelism() + 1L).count();
+        long live = slots.values().stream()
+                .filter(this::isLive)
+                .limit(policy.parallelism() + 1L)
+                .count();
         return live <= policy.parallelism() && (failed.isEmpty() || !isUpdating());
     }
 
-    /** Returns whether a slot has a task that may serve requests, or will get one. */
-    private boolean isLive(String key) {
-        Slot slot = slots.get(key);
-        return !finished.contains(key)
-                || slot != null
-                        && slot.tasks.stream()
-                                .anyMatch(task -> inspector.isReachable(task) && !TaskInspector.isFinished(task));
+    /** Returns whether a slot has a task that may serve requests, or will get one. A global task cannot move. */
+    private boolean isLive(Slot slot) {
+        return slot.tasks.stream().anyMatch(task -> inspector.isReachable(task) && !TaskInspector.isFinished(task))
+                || !finished.contains(slot.key) && (!desired.isGlobal() || slot.isEmpty());
     }
 
     // ------------------------------------------------------------------ changes
@@ -257,17 +260,17 @@ final class ServicePlan {
         }
     }
 
-    /** Returns the restart attempts that a new task takes over from the task that it replaces. */
+    /** Returns the restart attempts that a new task takes over from the tasks that it replaces. */
     private int attemptsUsed(Slot slot, String run) {
-        Optional<TaskEntry> replaced = slot.tasks.reversed().stream()
+        return Stream.concat(slot.tasks.stream(), slot.last().filter(_ -> !vacated.contains(slot.key)).stream())
                 .filter(task -> task.run().equals(run))
-                .max((one, other) -> Integer.compare(one.attempts(), other.attempts()))
-                .or(() -> slot.last().filter(task -> task.run().equals(run) && !vacated.contains(slot.key)));
-        if (replaced.isEmpty()) {
-            return 0;
-        }
-        TaskEntry task = replaced.get();
-        Duration window = round.traits(run).restartWindow();
+                .mapToInt(this::attemptsUsed)
+                .max()
+                .orElse(0);
+    }
+
+    private int attemptsUsed(TaskEntry task) {
+        Duration window = round.traits(task.run()).restartWindow();
         if (window.isZero()) {
             return Math.clamp((long) task.attempts() + task.details().failures(), 0, Integer.MAX_VALUE);
         }

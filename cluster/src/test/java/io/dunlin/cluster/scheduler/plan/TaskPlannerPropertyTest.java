@@ -1,7 +1,8 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.NodeEntry;

@@ -1,19 +1,29 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.cluster.scheduler.Constraint;
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
+import io.dunlin.cluster.scheduler.TaskKinds;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.Availability;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +98,53 @@ class TaskPlannerTest {
     private void reportNoKinds(String node, Resources resources) {
         assertThat(swarm.ask(new Command.ReportCapacity(node, new NodeCapacity(List.of(), resources))))
                 .isEqualTo(Outcome.DONE);
+    }
+
+    @Test
+    void extendedSpecificationsAndJobsAvoidNodesOfEarlierVersions() {
+        assertThat(swarm.ask(new Command.SetLevel("a", ClusterState.EXTENDED_LEVEL - 1)))
+                .isEqualTo(Outcome.DONE);
+        String extended = new EncodedTaskSpec(List.of(), List.of(), true, "v1").text();
+        swarm.create("plain", tasks(3));
+        swarm.create("extended", ServiceTasks.of(TaskSwarm.PROGRAM, extended, ServiceTasks.GLOBAL));
+        swarm.create(
+                "job",
+                new ServiceTasks(
+                        "v1",
+                        TaskSwarm.PROGRAM,
+                        4,
+                        List.of(),
+                        List.of(),
+                        Resources.NONE,
+                        0,
+                        UpdateConfig.DEFAULT,
+                        Optional.empty(),
+                        true,
+                        0));
+        swarm.settle();
+        assertThat(nodes("plain")).containsExactly("a", "b", "c");
+        assertThat(nodes("extended")).containsExactly("b", "c");
+        assertThat(nodes("job")).containsExactly("b", "b", "c", "c");
+    }
+
+    @Test
+    void progressIsIgnoredOnceAnEarlierReleaseHasReplacedTheSpecification() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.update("web", renewed("bad", UpdateConfig.DEFAULT));
+        for (int i = 0; i < 5; i++) {
+            swarm.step();
+            swarm.work(task -> !task.run().equals("bad"));
+        }
+        ServiceEntry paused = swarm.state.service("web").orElseThrow();
+        assertThat(UpdateProgress.of(paused).orElseThrow().state()).isEqualTo(UpdateProgress.State.PAUSED);
+
+        var settings = new TreeMap<>(paused.settings());
+        settings.put(ServiceEntry.RUN, "v3");
+        assertThat(swarm.ask(new Command.UpdateService("web", List.of(), settings)))
+                .isEqualTo(Outcome.DONE);
+        swarm.settle();
+        assertThat(swarm.running("web")).extracting(TaskEntry::run).containsExactly("v3", "v3", "v3");
     }
 
     @Test

@@ -1,5 +1,7 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.placement;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.TaskKinds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Selects a node for each task of one service, one task at a time. Placement preferences are applied first. Ties go to
  * the node with the fewest tasks of this service, and then to the node with the fewest tasks in total.
  */
-final class NodeSelector {
+public final class NodeSelector {
     private final String service;
     private final ServiceTasks desired;
     private final Requirements requirements;
@@ -28,7 +30,7 @@ final class NodeSelector {
      */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 
-    NodeSelector(Requirements requirements, Collection<Candidate> candidates) {
+    public NodeSelector(Requirements requirements, Collection<Candidate> candidates) {
         this.service = requirements.service();
         this.desired = requirements.desired();
         this.requirements = requirements;
@@ -49,7 +51,7 @@ final class NodeSelector {
      * @param filter further restricts the eligible nodes
      * @param avoided the IDs of the nodes on which the task has failed, most recent first. They are the last resort
      */
-    Optional<Candidate> select(Predicate<Candidate> filter, List<String> avoided) {
+    public Optional<Candidate> select(Predicate<Candidate> filter, List<String> avoided) {
         Map<String, Integer> inGroup = new HashMap<>();
         groups.forEach((candidate, path) ->
                 path.forEach(group -> inGroup.merge(group, candidate.tasksOf(service), Integer::sum)));
@@ -89,7 +91,7 @@ final class NodeSelector {
     }
 
     /** Returns a summary of why nodes are ineligible, with the number of nodes for each reason. */
-    String rejectionSummary() {
+    public String rejectionSummary() {
         Map<String, Long> reasons = candidates.stream()
                 .collect(Collectors.groupingBy(this::rejectionReason, TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()

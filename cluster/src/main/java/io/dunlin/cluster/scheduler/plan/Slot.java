@@ -1,4 +1,4 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
 import io.dunlin.cluster.state.TaskEntry;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.placement.Candidate;
 import io.dunlin.cluster.state.TaskEntry;
 import java.util.Comparator;
 import java.util.List;

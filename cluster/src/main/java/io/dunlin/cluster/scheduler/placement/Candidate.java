@@ -1,5 +1,9 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.placement;
 
+import io.dunlin.cluster.scheduler.Constraint;
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeCapacity;
@@ -13,7 +17,7 @@ import java.util.Optional;
  * A candidate node for task placement, with the task counts and resource reservations accumulated during the current
  * scheduling pass.
  */
-final class Candidate {
+public final class Candidate {
     private final ClusterState state;
     private final NodeEntry node;
     private final NodeCapacity capacity;
@@ -37,7 +41,7 @@ final class Candidate {
     }
 
     /** Returns the nodes that have reported their capacity, keyed and ordered by ID, so that plans are repeatable. */
-    static Map<String, Candidate> all(ClusterState state, Observed observed) {
+    public static Map<String, Candidate> all(ClusterState state, Observed observed) {
         var candidates = new LinkedHashMap<String, Candidate>();
         for (NodeEntry node : state.nodes()) {
             NodeCapacity capacity = state.capacities().get(node.id());
@@ -48,11 +52,11 @@ final class Candidate {
         return candidates;
     }
 
-    String id() {
+    public String id() {
         return node.id();
     }
 
-    int level() {
+    public int level() {
         return node.level();
     }
 
@@ -62,36 +66,36 @@ final class Candidate {
     }
 
     /** Returns whether both gossip and the managers consider the node down. A node that is merely slow is not lost. */
-    boolean isLost() {
+    public boolean isLost() {
         return isLost;
     }
 
     /** Returns whether the node fails to acknowledge its task assignments. */
-    boolean isUnresponsive() {
+    public boolean isUnresponsive() {
         return isUnresponsive;
     }
 
     /** Returns whether the node has yet to come up after a restart of the whole cluster. */
-    boolean isAwaited() {
+    public boolean isAwaited() {
         return isAwaited;
     }
 
     /** Returns whether the node is expected back soon. It keeps its tasks, but they serve no requests until then. */
-    boolean isAway() {
+    public boolean isAway() {
         return isAwaited || capacity.kinds().contains(TaskKinds.RESTARTING);
     }
 
     /** Returns whether this node is being drained, so that its tasks must be rescheduled on other nodes. */
-    boolean isDrained() {
+    public boolean isDrained() {
         return node.availability() == Availability.DRAIN || isShutDown();
     }
 
     /** Returns whether the node has announced its shutdown, and is not expected back. */
-    boolean isShutDown() {
+    public boolean isShutDown() {
         return !isAwaited && TaskKinds.isShutDown(capacity);
     }
 
-    boolean lacksRunnerFor(String kind) {
+    public boolean lacksRunnerFor(String kind) {
         return !capacity.kinds().contains(kind);
     }
 
@@ -101,13 +105,13 @@ final class Candidate {
     }
 
     /** Returns whether a global service should run on this node, even if the node is down at the moment. */
-    boolean isMeantFor(ServiceTasks desired) {
+    public boolean isMeantFor(ServiceTasks desired) {
         return node.availability() == Availability.ACTIVE
                 && meetsConstraints(desired)
                 && (TaskKinds.isShutDown(capacity) || !lacksRunnerFor(desired.kind()));
     }
 
-    boolean meetsConstraints(ServiceTasks desired) {
+    public boolean meetsConstraints(ServiceTasks desired) {
         return violatedConstraint(desired).isEmpty();
     }
 
@@ -120,24 +124,24 @@ final class Candidate {
         return Optional.empty();
     }
 
-    int tasks() {
+    public int tasks() {
         return tasks;
     }
 
-    int tasksOf(String service) {
+    public int tasksOf(String service) {
         return byService.getOrDefault(service, 0);
     }
 
-    void add(String service, ServiceTasks desired) {
+    public void add(String service, ServiceTasks desired) {
         count(service, desired, 1);
     }
 
-    void remove(String service, ServiceTasks desired) {
+    public void remove(String service, ServiceTasks desired) {
         count(service, desired, -1);
     }
 
     /** Accounts for a task that is shutting down, whose resources are still reserved. */
-    void addStopping(ServiceTasks desired) {
+    public void addStopping(ServiceTasks desired) {
         freeMilliCpus -= desired.reserved().milliCpus();
         freeMemory -= desired.reserved().memoryBytes();
     }
@@ -153,7 +157,7 @@ final class Candidate {
      * Returns why this node is not eligible for a new task, or an empty string if it is eligible. An awaited node is
      * assumed to come back with the runner and the resources that the task needs.
      */
-    String rejectionReason(Requirements task) {
+    public String rejectionReason(Requirements task) {
         ServiceTasks desired = task.desired();
         if (isLost) {
             return "lost";

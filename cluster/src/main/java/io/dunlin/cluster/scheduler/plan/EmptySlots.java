@@ -1,5 +1,7 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Progress;
+import io.dunlin.cluster.scheduler.placement.Candidate;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;

@@ -1,5 +1,9 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.TaskTraits;
+import io.dunlin.cluster.scheduler.placement.Candidate;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import java.time.Duration;

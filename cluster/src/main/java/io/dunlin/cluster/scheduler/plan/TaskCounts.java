@@ -1,5 +1,10 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.Progress;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.placement.Candidate;
+import io.dunlin.cluster.scheduler.placement.Requirements;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;

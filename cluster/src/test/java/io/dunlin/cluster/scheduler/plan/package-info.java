@@ -1,4 +1,4 @@
 @NullMarked
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
 import org.jspecify.annotations.NullMarked;

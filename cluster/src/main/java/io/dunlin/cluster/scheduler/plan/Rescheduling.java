@@ -1,5 +1,7 @@
-package io.dunlin.cluster.scheduler;
+package io.dunlin.cluster.scheduler.plan;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.placement.Candidate;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
@@ -31,14 +33,19 @@ record Rescheduling(ServicePlan plan, TaskInspector inspector) {
             }
             List<TaskEntry> old = plan.outdated(slot);
             boolean canMove = !plan.desired.isGlobal();
-if (slot.tasks.stream().noneMatch(inspector::canStay)) {
- if (canMove) {
- move(slot, old.isEmpty() ? slot.tasks.getFirst() : old.getFirst());
- }
-} else if (old.stream().noneMatch(inspector::canStay) && needsFallback(slot)) {
+            if (slot.tasks.stream().noneMatch(inspector::canStay)) {
+                if (canMove) {
+                    move(slot, old.isEmpty() ? slot.tasks.getFirst() : old.getFirst());
+                }
+            } else if (old.stream().noneMatch(inspector::canStay) && needsFallback(slot)) {
                 restoreFallback(slot, old);
-            } else if (canMove && slot.tasks.size() == 1) {
-                moveIfFailing(slot, slot.tasks.getFirst());
+            } else if (canMove) {
+                // During a start-first update, the update rather than this class decides about the new task.
+                boolean isUniform = old.isEmpty() || old.size() == slot.tasks.size();
+                slot.tasks.stream()
+                        .filter(task -> isUniform && inspector.canStay(task))
+                        .findFirst()
+                        .ifPresent(task -> moveIfFailing(slot, task));
             }
         }
     }
@@ -127,7 +134,7 @@ if (slot.tasks.stream().noneMatch(inspector::canStay)) {
                 .or(() -> slot.past.stream()
                         .filter(each -> !inspector.isCurrent(each) && plan.failed.contains(slot.key))
                         .filter(each -> EmptySlots.hasEndedDuringUpdate(plan, each))
- .min(Comparator.comparingInt(each -> each.details().failures())));
+                        .min(Comparator.comparingInt(each -> each.details().failures())));
         task.map(TaskEntry::run)
                 .filter(run -> EmptySlots.canRunAgain(plan.round, run))
                 .flatMap(run -> plan.select(slot, run))
@@ -139,7 +146,7 @@ if (slot.tasks.stream().noneMatch(inspector::canStay)) {
     // ------------------------------------------------------------------ failing tasks
 
     /**
-     * Stops a task that keeps failing, so that {@link EmptySlots} starts it on another node. The number of failures that
+     * Stops a task that keeps failing, so that a later step starts it on another node. The number of failures that
      * this takes doubles with each move, because the fault is then probably not the node's.
      */
     private void moveIfFailing(Slot slot, TaskEntry task) {
@@ -161,7 +168,7 @@ if (slot.tasks.stream().noneMatch(inspector::canStay)) {
         int limit = isUntried ? TaskInspector.CRASH_LOOP << Math.max(0, tried.size() - 1) : FAILURES_BEFORE_RETRY;
         Duration delay = plan.round.traits(task.run()).restartDelay().minus(RESTART_MARGIN);
         if (seen.failures() >= limit && plan.round.hasElapsed(seen.sinceFailure(), delay)) {
-            plan.stop(slot, _ -> true);
+            plan.stop(slot, task::equals);
         }
     }
 }
