@@ -640,6 +640,7 @@ components:
         ingress: {type: boolean}
         labels: {$ref: '#/components/schemas/Labels'}
         attached: {$ref: '#/components/schemas/AttachedList'}
+        gateways: {type: array, items: {type: string}, description: "One per subnet"}
     AttachedList: {type: array, items: {$ref: '#/components/schemas/Attached'}}
     Attached:
       type: object
@@ -887,13 +888,14 @@ components:
         weight: {type: integer}
         state: {type: string}
         flows: {type: integer}
+        readiness: {type: string, description: "starting, or a text such as: ready except on 443/tcp. Absent if the state says all"}
     NewNetwork:
       type: object
       properties:
         name: {type: string}
         vni: {type: integer}
         subnets: {type: array, items: {type: string}}
-        gateways: {type: array, items: {type: string}}
+        gateways: {type: array, items: {type: string}, description: "At most one per subnet. Default: its first host address"}
         ranges: {type: array, items: {type: string}}
         encrypted: {type: boolean}
         internal: {type: boolean}

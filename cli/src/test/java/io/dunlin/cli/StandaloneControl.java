@@ -4,6 +4,7 @@ import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
@@ -21,6 +22,12 @@ final class StandaloneControl {
 
     static ControlServer serve(OverlayNode node, ReconcileLoop loop, boolean mayRevealKeys, Path socket)
             throws IOException {
+        return serve(node, loop, mayRevealKeys, Optional.empty(), socket);
+    }
+
+    static ControlServer serve(
+            OverlayNode node, ReconcileLoop loop, boolean mayRevealKeys, Optional<SwarmControl> swarm, Path socket)
+            throws IOException {
         var plan = new NodePlan(
                 "node.yaml:1: ",
                 Map.of(),
@@ -31,7 +38,6 @@ final class StandaloneControl {
                 List.of(),
                 List.of());
         var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
-        return ControlServer.start(
-                Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, Optional.empty()), socket);
+        return ControlServer.start(Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm), socket);
     }
 }

@@ -12,7 +12,7 @@ class UnderlayWarningsTest {
     private final UnderlayWarnings underlay = new UnderlayWarnings(Map.of("h1", IpAddress.parse("192.168.39.1")), 1500);
 
     private List<String> about(String subnet, int underlayMtu) {
-        var ofSwarm = new NetworksReply.SwarmDetails("id", true, false, Map.of(), List.of());
+        var ofSwarm = new NetworksReply.SwarmDetails("id", true, false, Map.of(), List.of(), List.of());
         return underlay.check(
                 new NetworksReply.Network("n", 4096, List.of(subnet), underlayMtu, false, false, 0, "swarm", ofSwarm));
     }

@@ -47,6 +47,9 @@ public final class NetworkText {
     public static List<String> details(NetworksReply.Network network) {
         var lines = new ArrayList<>(table(new NetworksReply(List.of(network))));
         NetworksReply.SwarmDetails swarm = network.swarm();
+        if (swarm != null && !swarm.gateways().isEmpty()) {
+            lines.add("  gateway: " + String.join(", ", swarm.gateways()));
+        }
         if (swarm != null && !swarm.attached().isEmpty()) {
             var table = new Table("ENDPOINT", "NODE", "ADDRESSES");
             swarm.attached()

@@ -57,10 +57,18 @@ public final class ServiceText {
         service.labels().forEach((key, value) -> lines.add("  label: " + key + "=" + value));
         for (ServicesReply.Backend backend : service.backends()) {
             lines.add("  " + backend.name() + " on " + backend.node() + ": " + String.join(", ", backend.addresses())
-                    + ", weight " + backend.weight() + ", " + backend.state() + ", flows from this node "
+                    + ", weight " + backend.weight() + ", " + state(backend) + ", flows from this node "
                     + backend.flows());
         }
         return lines;
+    }
+
+    private static String state(ServicesReply.Backend backend) {
+        String readiness = backend.readiness();
+        if (readiness == null) {
+            return backend.state();
+        }
+        return backend.state().equals("unhealthy") ? readiness : backend.state() + ", " + readiness;
     }
 
     private static String describe(ServicesReply.Network network) {

@@ -48,8 +48,8 @@ record TypedLists(List<String> released, List<String> unreleased) {
     List<String> changes(Set<String> current) {
         var changes = new ArrayList<String>();
         for (String line : released) {
-            // making an argument optional is compatible
-            if (!current.contains(line) && !line.contains(CommandLines.NEEDS)) {
+            // Making an argument optional, or a flag repeatable, is compatible.
+            if (!current.contains(line) && !current.contains(line + "...") && !line.contains(CommandLines.NEEDS)) {
                 changes.add("gone: " + line);
             }
         }

@@ -42,6 +42,16 @@ class TypedListsTest {
     }
 
     @Test
+    void aFlagMayBecomeRepeatableButNotTheReverse() {
+        String once = RUN + " --join VALUE";
+        String repeated = once + "...";
+        assertThat(new TypedLists(List.of(once), List.of(repeated)).changes(Set.of(repeated)))
+                .isEmpty();
+        assertThat(new TypedLists(List.of(repeated), List.of(once)).changes(Set.of(once)))
+                .containsExactly("gone: " + repeated);
+    }
+
+    @Test
     void acceptsAFlagThatBecomesOptional() {
         assertThat(LISTS.changes(Set.of(RUN, RUN + " --new"))).isEmpty();
     }

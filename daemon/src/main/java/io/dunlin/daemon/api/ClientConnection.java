@@ -17,17 +17,17 @@ import java.util.Optional;
  * The server side of one control socket connection. Reads the request and writes the replies; each read and write is
  * subject to the server's timeout.
  */
-final class ClientConnection implements Response.Client {
-    private static final String TOO_LARGE = "the request is too large: the maximum is "
-            + ControlServer.MAX_REQUEST_BYTES + " bytes. Pass large settings to tasks in files or secrets";
-
+final class ClientConnection implements Response.Client, AutoCloseable {
     private final LocalServer server;
     private final SocketChannel channel;
     private final LineChannel lines;
+    private final LargeRequests largeRequests;
+    private boolean isLarge;
     private Framing framing = Framing.LINES;
     private boolean isHeadSent;
 
-    ClientConnection(LocalServer server, SocketChannel channel, LineChannel lines) {
+    ClientConnection(LocalServer server, SocketChannel channel, LineChannel lines, LargeRequests largeRequests) {
+        this.largeRequests = largeRequests;
         this.server = server;
         this.channel = channel;
         this.lines = lines;
@@ -36,21 +36,56 @@ final class ClientConnection implements Response.Client {
     /** Reads the request. Returns empty if the client sent none, or if it was rejected for exceeding the size limit. */
     Optional<JsonNode> read() throws IOException {
         try {
-            Optional<String> first = server.withTimeout(channel, lines::read);
+            Optional<String> first = readFirstLine();
             if (first.isEmpty()) {
                 return Optional.empty();
             }
             framing = Framing.of(first.get());
+            if (framing instanceof HttpFraming && LargeRequests.mayBeLarge(first.get())) {
+                admitLargeRequest();
+            }
             return Optional.of(server.withTimeout(channel, () -> framing.request(first.get(), lines)));
         } catch (JacksonException e) {
             throw new BadInput("not JSON: " + describe(e), e);
         } catch (LineTooLongException e) {
-            sendError(HttpStatus.BAD_REQUEST, TOO_LARGE);
+            sendError(
+                    HttpStatus.BAD_REQUEST,
+                    "the request is too large: the maximum is " + lines.limit()
+                            + " bytes. Pass large settings to tasks in files or secrets");
             channel.shutdownOutput();
             return server.withTimeout(channel, () -> {
                 lines.drain();
                 return Optional.empty();
             });
+        }
+    }
+
+    private Optional<String> readFirstLine() throws IOException {
+        try {
+            return server.withTimeout(channel, lines::read);
+        } catch (LineTooLongException e) {
+            if (!LargeRequests.mayBeLarge(lines.peek(LargeRequests.PREFIX_LENGTH))) {
+                throw e;
+            }
+            admitLargeRequest();
+            return server.withTimeout(channel, lines::read);
+        }
+    }
+
+    private void admitLargeRequest() throws IOException {
+        if (!isLarge) {
+            largeRequests.acquire();
+            isLarge = true;
+            lines.raiseLimit(LargeRequests.MAX_BYTES);
+        }
+    }
+
+    /** Releases the permit of a large request. The caller closes the channel. */
+    @Override
+    public void close() {
+        if (isLarge) {
+            isLarge = false;
+            largeRequests.release();
         }
     }
 

@@ -72,6 +72,7 @@ public final class ControlServer implements AutoCloseable {
     private final ConcurrencyLimiter queries = new ConcurrencyLimiter(MAX_QUERIES);
     private final ConcurrencyLimiter commands = new ConcurrencyLimiter(MAX_COMMANDS);
     private final ConcurrencyLimiter streams = new ConcurrencyLimiter(MAX_STREAMS);
+    private final LargeRequests largeRequests = new LargeRequests();
     private final ErrorLog errors = new ErrorLog("control socket");
     private volatile Routing routing;
     private @Nullable LocalServer server;
@@ -157,8 +158,8 @@ public final class ControlServer implements AutoCloseable {
     }
 
     private void serve(LocalServer server, SocketChannel channel) throws IOException {
-        try (var lines = new LineChannel(channel, MAX_REQUEST_BYTES)) {
-            var client = new ClientConnection(server, channel, lines);
+        try (var lines = new LineChannel(channel, MAX_REQUEST_BYTES);
+                var client = new ClientConnection(server, channel, lines, largeRequests)) {
             String activity = "reading a control request";
             try {
                 Optional<JsonNode> request = client.read();

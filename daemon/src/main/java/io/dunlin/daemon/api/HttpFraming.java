@@ -38,7 +38,7 @@ final class HttpFraming implements Framing {
     public JsonNode request(String first, LineChannel lines) throws IOException {
         HttpRequest http;
         try {
-            http = HttpRequest.read(first, lines, ControlServer.MAX_REQUEST_BYTES);
+            http = HttpRequest.read(first, lines, lines.limit());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }

@@ -18,7 +18,7 @@ public final class LineChannel implements AutoCloseable {
     private static final int INITIAL_CAPACITY = 4096;
 
     private final SocketChannel channel;
-    private final int maxLineLength;
+    private int maxLineLength;
     private ByteBuffer received;
 
     public LineChannel(SocketChannel channel, int maxLineLength) {
@@ -52,6 +52,23 @@ public final class LineChannel implements AutoCloseable {
                 return Optional.empty();
             }
         }
+    }
+
+    /** Returns the maximum length of a line, in bytes. */
+    public int limit() {
+        return maxLineLength;
+    }
+
+    /** Allows longer lines. A read that has failed with {@link LineTooLongException} can then be repeated. */
+    public void raiseLimit(int bytes) {
+        maxLineLength = Math.max(maxLineLength, bytes);
+    }
+
+    /** Returns up to the given number of bytes that have been received but not read, without consuming them. */
+    public String peek(int bytes) {
+        return StandardCharsets.UTF_8
+                .decode(received.slice(received.position(), Math.min(bytes, received.remaining())))
+                .toString();
     }
 
     /** Reads more bytes into the buffer. Returns false at the end of the stream. */

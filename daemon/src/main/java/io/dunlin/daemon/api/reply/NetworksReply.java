@@ -1,6 +1,8 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
@@ -68,7 +70,12 @@ public record NetworksReply(List<Network> networks) {
                     attached.size(),
                     "swarm",
                     new SwarmDetails(
-                            network.id(), network.isAttachable(), network.isIngress(), network.labels(), attached));
+                            network.id(),
+                            network.isAttachable(),
+                            network.isIngress(),
+                            network.labels(),
+                            attached,
+                            network.gateways().stream().map(IpAddress::toString).toList()));
         }
 
         public static Network of(OverlayNetwork network, DesiredNetwork desired) {
@@ -88,10 +95,16 @@ public record NetworksReply(List<Network> networks) {
 
     /** The swarm-specific details of a network, which are available only on managers. */
     public record SwarmDetails(
-            String id, boolean attachable, boolean ingress, Map<String, String> labels, List<Attached> attached) {
+            String id,
+            boolean attachable,
+            boolean ingress,
+            Map<String, String> labels,
+            List<Attached> attached,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> gateways) {
         public SwarmDetails {
             labels = Map.copyOf(labels);
             attached = List.copyOf(attached);
+            gateways = List.copyOf(gateways);
         }
     }
 

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.dunlin.lb.Readiness;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,18 +84,27 @@ public record ServicesReply(List<Service> services) {
         }
 
         /** Creates the reply entry for a service outside a swarm. */
-        public static Service of(String network, ServiceStatus status, List<PublishedPort> published) {
-            return of(network, status, published, null);
+        public static Service of(
+                String network,
+                ServiceStatus status,
+                List<PublishedPort> published,
+                Function<BackendStatus, Readiness> readiness) {
+            return of(network, status, published, readiness, null);
         }
 
         /** Creates the reply entry for a swarm service. */
-        public static Service of(SwarmService service, List<PublishedPort> published) {
+        public static Service of(
+                SwarmService service, List<PublishedPort> published, Function<BackendStatus, Readiness> readiness) {
             var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
-            return of(service.network(), status, published, service);
+            return of(service.network(), status, published, readiness, service);
         }
 
         private static Service of(
-                String network, ServiceStatus status, List<PublishedPort> published, @Nullable SwarmService swarm) {
+                String network,
+                ServiceStatus status,
+                List<PublishedPort> published,
+                Function<BackendStatus, Readiness> readiness,
+                @Nullable SwarmService swarm) {
             var spec = status.spec();
             HealthCheck health = spec.health();
             return new Service(
@@ -106,7 +118,9 @@ public record ServicesReply(List<Service> services) {
                     health == null ? null : Health.of(health),
                     status.maker(),
                     status.nodes(),
-                    status.backends().stream().map(Backend::of).toList(),
+                    status.backends().stream()
+                            .map(each -> Backend.of(each, readiness.apply(each)))
+                            .toList(),
                     PublishedPorts.of(published),
                     swarm == null
                             ? null
@@ -148,20 +162,31 @@ public record ServicesReply(List<Service> services) {
      *
      * @param state {@code healthy}, {@code draining} or {@code unhealthy}
      * @param flows the number of flows to this backend from clients on the replying node
+     * @param readiness {@code starting}, or a text such as {@code ready except on 443/tcp}; null if the state says all
      */
-    public record Backend(String name, String node, List<String> addresses, int weight, String state, int flows) {
+    public record Backend(
+            String name,
+            String node,
+            List<String> addresses,
+            int weight,
+            String state,
+            int flows,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String readiness) {
         public Backend {
             addresses = List.copyOf(addresses);
         }
 
-        static Backend of(ServiceStatus.BackendStatus status) {
+        static Backend of(BackendStatus status, Readiness readiness) {
             return new Backend(
                     status.name(),
                     status.node(),
                     status.addresses().stream().map(IpAddress::toString).toList(),
                     status.weight(),
                     status.state().name().toLowerCase(Locale.ROOT),
-                    status.flows());
+                    status.flows(),
+                    readiness.equals(Readiness.READY) ? null : readiness.toString());
         }
     }
 }

@@ -2,12 +2,15 @@ package io.dunlin.daemon.handlers.plane;
 
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.lb.Readiness;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +71,17 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
         return ServicesReply.Service.of(
                 networkName,
                 status,
-                withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)));
+                withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)),
+                network.services().readiness(service));
+    }
+
+    /** Returns the readiness of a service's backends, which this node knows only in the networks that it has joined. */
+    Function<BackendStatus, Readiness> readiness(String network, String service) {
+        return node.networks().stream()
+                .filter(each -> each.spec().name().equalsIgnoreCase(network))
+                .map(each -> each.services().readiness(service))
+                .findFirst()
+                .orElse(_ -> Readiness.READY);
     }
 
     /**

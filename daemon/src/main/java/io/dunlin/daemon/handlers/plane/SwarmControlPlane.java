@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.swarm.SwarmControl;
+import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
@@ -100,14 +101,21 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
         return new NetworksReply(List.of(NetworksReply.Network.of(network)));
     }
 
-    private static ServicesReply.Service describe(SwarmService service) {
-        return ServicesReply.Service.of(service, service.published());
+    private ServicesReply.Service describe(SwarmService service) {
+        return describe(service, service.published());
     }
 
     private ServicesReply.Service describeWithLocalPorts(SwarmService service) {
-        return ServicesReply.Service.of(
+        return describe(
                 service,
                 localServices.withAssignedPorts(
                         service.network(), service.spec().name(), service.published()));
+    }
+
+    private ServicesReply.Service describe(SwarmService service, List<PublishedPort> published) {
+        return ServicesReply.Service.of(
+                service,
+                published,
+                localServices.readiness(service.network(), service.spec().name()));
     }
 }
