@@ -56,7 +56,7 @@ class SwarmTutorialNamespaceTest {
 
     @Test
     void commandsPrintWhatThePageShows() throws IOException, InterruptedException {
-        Optional<String> obstacle = NamespaceLab.obstacle("bash", "socat");
+        Optional<String> obstacle = NamespaceLab.obstacle("bash", "script", "socat");
         assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         List<Step> steps = steps();
         assertThat(steps).hasSizeGreaterThan(15);
@@ -122,9 +122,9 @@ class SwarmTutorialNamespaceTest {
         var output = new StringBuilder();
         Supplier<String> difference = () -> step + "\nbut the command prints:\n" + output;
         BooleanSupplier attempt = () -> {
-            Program.Result result = lab.run(step.host(), TIMEOUT, shell(step, command));
-            output.replace(0, output.length(), result.output());
-            return result.status() == 0 && matches(step, result.output());
+            Program.Result result = lab.run(step.host(), TIMEOUT, shell(step, onTerminal(command)));
+            output.replace(0, output.length(), screen(result.output()));
+            return result.status() == 0 && matches(step, output.toString());
         };
         if (QUERY.matcher(command).find()) {
             await(difference, attempt);
@@ -135,6 +135,19 @@ class SwarmTutorialNamespaceTest {
         if (printed.find()) {
             token = printed.group();
         }
+    }
+
+    /** Gives a service command a pseudo-terminal, because the reader has one and the output depends on it. */
+    private static String onTerminal(String command) {
+        return command.startsWith("overlay-node service ")
+                ? "TERM=xterm SHELL=/bin/sh script -qec '" + command + "' /dev/null"
+                : command;
+    }
+
+    /** Returns what remains on the screen, where each frame of a progress display has overwritten the one before. */
+    private static String screen(String output) {
+        return output.replaceFirst("(?s)\\e\\[J.*\\e\\[J", "")
+                .replaceAll("\\e\\[[?0-9]*[A-Za-z]|\\r", "");
     }
 
     /** Returns the command line of a shell that has the host's own working, runtime and state directories. */
@@ -174,7 +187,7 @@ class SwarmTutorialNamespaceTest {
     private static List<String> normalize(String output) {
         return TOKEN.matcher(output)
                 .replaceAll("TOKEN")
-                .replaceAll("(?m)^waiting for .*Ctrl-C.*\n", "")
+                .replaceAll("(?m)^waiting for (?!service).*Ctrl-C.*\n", "")
                 .replaceAll(" +", " ")
                 .replaceAll("\\b[a-z0-9]{25}\\b", "ID")
                 .replaceAll("\\bhello\\.\\d(\\.[a-z0-9]{6})?", "TASK")
