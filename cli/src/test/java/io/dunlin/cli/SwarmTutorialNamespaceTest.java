@@ -140,7 +140,7 @@ class SwarmTutorialNamespaceTest {
     /** Gives a service command a pseudo-terminal, because the reader has one and the output depends on it. */
     private static String onTerminal(String command) {
         return command.startsWith("overlay-node service ")
-                ? "TERM=xterm SHELL=/bin/sh script -qec '" + command + "' /dev/null"
+                ? "TERM=xterm SHELL=/bin/sh script -qec '" + command + "' typescript"
                 : command;
     }
 
