@@ -53,7 +53,11 @@ class ServiceTerminalLiveTest {
                 .map(word -> "'" + word + "'")
                 .collect(joining(" "));
         // A shell that starts the tests in the background makes them ignore SIGINT, and children inherit that.
-        var script = new ProcessBuilder("script", "-qefc", "exec env --default-signal=INT " + command, directory.resolve("typescript").toString())
+        var script = new ProcessBuilder(
+                        "script",
+                        "-qefc",
+                        "exec env --default-signal=INT " + command,
+                        directory.resolve("typescript").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("screen").toFile());
         script.environment().put("TERM", "xterm");

@@ -146,8 +146,7 @@ class SwarmTutorialNamespaceTest {
 
     /** Returns what remains on the screen, where each frame of a progress display has overwritten the one before. */
     private static String screen(String output) {
-        return output.replaceFirst("(?s)\\e\\[J.*\\e\\[J", "")
-                .replaceAll("\\e\\[[?0-9]*[A-Za-z]|\\r", "");
+        return output.replaceFirst("(?s)\\e\\[J.*\\e\\[J", "").replaceAll("\\e\\[[?0-9]*[A-Za-z]|\\r", "");
     }
 
     /** Returns the command line of a shell that has the host's own working, runtime and state directories. */

@@ -79,13 +79,14 @@ final class PrintedLines {
     }
 
     /**
-     * Orders the lines so that {@code swarm init} runs first, and the secret commands run before the host leaves the
+     * Orders the lines so that {@code swarm init} runs first, and the secret and config commands run before the host leaves the
      * swarm. This is needed because releases are read in order of name, not of age.
      */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
                 .sorted(Comparator.comparing((String line) -> !line.contains(SWARM_INIT))
-                        .thenComparing(line -> !line.contains(PROGRAM + "secret ")))
+                        .thenComparing(
+                                line -> !line.contains(PROGRAM + "secret ") && !line.contains(PROGRAM + "config ")))
                 .toList();
     }
 
@@ -93,6 +94,7 @@ final class PrintedLines {
         return name.startsWith("swarm ")
                 || name.startsWith("node ")
                 || name.startsWith("secret ")
+                || name.startsWith("config ")
                 || name.equals("network inspect");
     }
 

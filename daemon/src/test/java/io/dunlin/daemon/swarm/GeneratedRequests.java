@@ -118,6 +118,18 @@ final class GeneratedRequests {
             "target=80,proxy=v2,balancer=::/0",
             "target=80,balancer=::ffff:1.2.3.4");
 
+    private static final List<String> OPTIONS = List.of(
+            "hostname web",
+            "host db:192.0.2.1",
+            "dns-search example.org",
+            "ulimit nofile=1024:2048",
+            "restart-delay 1s",
+            "health-interval 5s",
+            "sysctl net.core.somaxconn=1024",
+            "network name=backend,alias=www",
+            "mount type=volume,source=data,target=/data,volume-opt=o=ro",
+            "unknown x");
+
     private final Random random;
     private int names;
 
@@ -198,6 +210,7 @@ final class GeneratedRequests {
     private ObjectNode updateService(String name) {
         ObjectNode request = ask("update-service").put("service", name);
         rarely(request, "publishAdd", this::ports);
+        rarely(request, "labels", this::labels);
         rarely(request, "rollback", () -> JSON.booleanNode(true));
         ObjectNode tasks = tasks();
         maybe(tasks, "replicas", () -> JSON.numberNode(pick(List.of(0, 1, 2, 3, -1, 10_001, Integer.MAX_VALUE))));
@@ -230,7 +243,17 @@ final class GeneratedRequests {
         rarely(tasks, "atATime", () -> number(2));
         maybe(tasks, "order", () -> JSON.textNode("start-first"));
         maybe(tasks, "onFailure", () -> JSON.textNode("rollback"));
+        rarely(tasks, "monitor", () -> JSON.textNode(oneOf("0s", ODD_TIMES)));
+        rarely(tasks, "maxFailureRatio", () -> JSON.textNode(oneOf("0.5", ODD_AMOUNTS)));
+        rarely(tasks, "rollbackPolicy", () -> JSON.objectNode().put("pause", oneOf("0s", ODD_TIMES)));
+        maybe(tasks, "options", this::option);
+        rarely(tasks, "withoutOptions", this::option);
         return tasks;
+    }
+
+    private JsonNode option() {
+        String[] option = pick(OPTIONS).split(" ", 2);
+        return JSON.objectNode().set(option[0], list(() -> text(option[1])));
     }
 
     private JsonNode ports() {
