@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -373,6 +374,12 @@ public final class Worker implements Closeable {
     private void adopt(Assignments now) throws IOException {
         byte[] bytes = now.toBytes();
         if (!Arrays.equals(bytes, delivered)) {
+            if (view().filter(before ->
+                            Collections.disjoint(before.managers(), now.view().managers()))
+                    .isPresent()) {
+                // The swarm may have been restored from a backup that predates this node's upgrade.
+                files.writeEventually(LEVEL, new byte[0]);
+            }
             files.writeEventually(ASSIGNMENTS, bytes);
             files.discardIfOutdated(
                     ASSIGNMENTS,

@@ -158,14 +158,17 @@ final class TaskTransitions {
      * @param released the names of the secrets that have just lost a reference
      */
     private void removeUnusedCredentials(Set<String> released) {
-        Set<String> unused = data.secrets.removableCredentials(released, data.nowMillis);
-        if (unused.isEmpty()) {
+        Set<String> candidates = data.secrets.removableCredentials(released, data.nowMillis);
+        if (candidates.isEmpty()) {
             return;
         }
-        Set<String> used = new HashSet<>();
-        data.services.all().forEach(service -> addSecrets(service, used));
-        data.tasks.all().forEach(task -> used.addAll(task.secrets()));
-        unused.stream().filter(name -> !used.contains(name)).forEach(data.secrets::discard);
+        Set<String> ofServices = new HashSet<>();
+        data.services.all().forEach(service -> addSecrets(service, ofServices));
+        candidates.stream()
+                .filter(name -> !ofServices.contains(name))
+                .filter(name -> data.tasks.all().stream()
+                        .noneMatch(task -> task.secrets().contains(name)))
+                .forEach(data.secrets::discard);
     }
 
     private static void addSecrets(ServiceEntry service, Set<String> names) {

@@ -195,9 +195,10 @@ class ServiceNetworksTest {
         var random = new Random(seed);
         List<String> runs =
                 List.of(run(), run("net-a"), run("net-b x"), run("net-a", "net-b"), run("net-c", "net-a y"));
+        var services = new ArrayList<>(List.of("s0", "s1", "s2"));
         for (int i = 0; i < 400; i++) {
             swarm.pass(60_000);
-            String service = "s" + random.nextInt(3);
+            String service = services.get(random.nextInt(3));
             String run = runs.get(random.nextInt(runs.size()));
             List<TaskEntry> tasks = List.copyOf(swarm.state.tasks());
             int choice = random.nextInt(20);
@@ -205,6 +206,7 @@ class ServiceNetworksTest {
                 swarm.ask(createService(service, "name" + random.nextInt(4), "b", run));
             } else if (choice == 0) {
                 swarm.commit(new RemoveService(service));
+                services.set(services.indexOf(service), "after" + i);
             } else if (choice < 6) {
                 swarm.ask(swarm.update(service, run));
             } else if (choice < 12 || tasks.isEmpty()) {
@@ -228,13 +230,9 @@ class ServiceNetworksTest {
                     .networks()
                     .forEach(each -> used.add(each.name().substring("net-".length())));
             swarm.state.tasks().stream()
-                    .filter(task -> task.service().equals(service.id()) && task.isWanted())
-                    .forEach(task -> used.addAll(task.networks()));
-            assertThat(swarm.networks(service.id())).containsAll(used).doesNotHaveDuplicates();
-            swarm.state.tasks().stream()
                     .filter(task -> task.service().equals(service.id()))
                     .forEach(task -> used.addAll(task.networks()));
-            assertThat(swarm.networks(service.id())).isSubsetOf(used);
+            assertThat(swarm.networks(service.id())).containsExactlyInAnyOrderElementsOf(used);
             service.attachments().forEach(each -> vips.addAll(each.vips()));
             service.attachments().forEach(each -> names.add(each.network() + "/" + service.name()));
         }

@@ -1,11 +1,16 @@
 package io.dunlin.compatibility.state;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cli.Main;
+import io.dunlin.cluster.manager.Backup;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.compatibility.ChildJvm;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Loopback;
@@ -13,6 +18,7 @@ import io.dunlin.compatibility.StoredSwarm;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.client.ControlClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that current nodes resume a stored swarm: as its manager, as a worker, and as a new host that restores the
- * backup. The archive's {@code swarm.txt} lists the expected contents.
+ * backup. The archive's {@code swarm.txt} lists the expected contents, which must survive the migration to the
+ * newest format.
  */
 @Tag("slow")
 class StoredSwarmTest {
@@ -54,15 +61,83 @@ class StoredSwarmTest {
             try (var worker = start(WORKER)) {
                 worker.await("node host2 is ready");
                 found.add("the worker is " + ask(WORKER, about("swarm")).path("name"));
+                List<String> before = swarm();
+                migrate();
+                assertThat(swarm())
+                        .as("swarm of %s after its migration", stored)
+                        .isEqualTo(before);
             }
         }
         found.addAll(restored());
+        found.addAll(extensions(Backup.read(directory.resolve(BACKUP)).state()));
         Path expected = stored.contents();
         // add-release has just archived the swarm; afterwards the checksum protects the file
         if (!Files.exists(expected)) {
             Files.write(expected, found);
         }
         assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
+    }
+
+    /** Brings the swarm to the newest format: by itself if it can run tasks, and otherwise with its first config. */
+    private void migrate() throws IOException, InterruptedException {
+        // The worker's files hold the manager's address at the time when the swarm was archived.
+        ObjectNode reconnect =
+                about("swarm-join").put("advertise", Loopback.address(2)).put("listen", Loopback.address(2));
+        reconnect.putArray("managers").add(Loopback.address(1));
+        ask(WORKER, reconnect);
+        await(() -> state().nodes().stream().allMatch(node -> node.level() == ClusterState.NEWEST_LEVEL));
+        if (!state().runsTasks()) {
+            Path content = Files.writeString(directory.resolve("config"), "content");
+            try (var command = ChildJvm.start(
+                    Map.of("XDG_RUNTIME_DIR", directory.toString()),
+                    ClassPath.all(),
+                    Main.class.getName(),
+                    "config",
+                    "create",
+                    "--node",
+                    MANAGER,
+                    "first",
+                    content.toString())) {
+                command.await("");
+            }
+        }
+        await(() -> state().level() == ClusterState.NEWEST_LEVEL);
+    }
+
+    private ClusterState state() {
+        Path file = directory.resolve("current");
+        try {
+            Files.deleteIfExists(file);
+            ask(MANAGER, about("swarm-backup").put("file", file.toString()));
+            return Backup.read(file).state();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Describes what format version 7 adds to a state. */
+    private static List<String> extensions(ClusterState state) {
+        var lines = new ArrayList<String>();
+        if (!state.isExtended()) {
+            return lines;
+        }
+        for (ServiceEntry service : state.services()) {
+            service.attachments()
+                    .forEach(each -> lines.add("service " + service.name() + " is in "
+                            + state.network(each.network()).orElseThrow().name() + " " + each.aliases() + " "
+                            + each.vips()));
+            state.history(service.id())
+                    .forEach(task -> lines.add("task " + service.name() + "." + task.slot() + " " + task.result() + " "
+                            + task.details().exitCode().orElse(-1) + " started " + task.hasStarted()));
+        }
+        for (SecretEntry secret : state.secrets().all()) {
+            lines.add(secret.name() + " " + secret.labels());
+        }
+        state.nodes()
+                .forEach(node -> lines.add("node " + node.name() + " runs "
+                        + state.description(node.id()).os() + " on "
+                        + state.description(node.id()).hostname()));
+        return lines;
     }
 
     /** Restores the backup on a new host, and returns a description of the restored swarm. */

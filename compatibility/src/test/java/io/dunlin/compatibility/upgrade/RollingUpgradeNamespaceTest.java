@@ -33,8 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Upgrades a three-node swarm of version 0.2.0 one node at a time, while a client requests a published port on the
  * nodes that are up. No request may fail, and the stored services must not change.
- *
- * <p>The web servers run on h1 and h2, which shut down gracefully. h3 is killed instead, and its task must be adopted.
  */
 @Tag("slow")
 class RollingUpgradeNamespaceTest {
@@ -53,6 +51,7 @@ class RollingUpgradeNamespaceTest {
     private SwarmHost h1;
     private SwarmHost h2;
     private SwarmHost h3;
+    private int servers;
 
     @BeforeEach
     void startReleasedNodes() throws IOException {
@@ -80,21 +79,21 @@ class RollingUpgradeNamespaceTest {
 
     @Test
     void threeManagersAreUpgradedOneAtATime() throws IOException {
-        List<ServiceEntry> stored = createSwarm("manager");
-        String keeper = keeperProcess();
+        List<ServiceEntry> stored = createSwarm("manager", "--replicas 3", 3);
 
-        upgrade(h3, "KILL");
+        upgrade(h3, "TERM");
         upgrade(h1, "TERM");
         assertThat(h1.state().level()).as("level while h2 runs 0.2.0").isEqualTo(ClusterState.SECRETS_LEVEL);
         upgrade(h2, "TERM");
 
         awaitState(ClusterState::isExtended);
-        finish(stored, keeper);
+        finish(stored);
     }
 
+    /** h3 is killed instead of shut down, so it runs no web server. The current version must adopt its other task. */
     @Test
     void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel() throws IOException {
-        List<ServiceEntry> stored = createSwarm("worker");
+        List<ServiceEntry> stored = createSwarm("worker", "--mode global --constraint node.hostname!=h3", 2);
         String keeper = keeperProcess();
 
         upgrade(h1, "TERM");
@@ -112,11 +111,13 @@ class RollingUpgradeNamespaceTest {
 
         upgrade(h3, "KILL");
         upgrade(h2, "TERM");
-        finish(stored, keeper);
+        finish(stored);
+        assertThat(keeperProcess()).isEqualTo(keeper);
     }
 
     /** Creates the swarm and its services with the released version, and returns the services as they are stored. */
-    private List<ServiceEntry> createSwarm(String role) throws IOException {
+    private List<ServiceEntry> createSwarm(String role, String placement, int count) throws IOException {
+        servers = count;
         h1.overlayNode("swarm init --advertise-addr " + h1.address());
         Path token = Files.writeString(directory.resolve("token"), h1.overlayNode("swarm join-token --quiet " + role));
         for (SwarmHost host : List.of(h2, h3)) {
@@ -128,10 +129,10 @@ class RollingUpgradeNamespaceTest {
         h1.overlayNode(
                 "service create --name keeper --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
         awaitState(state -> state.capacities().size() == 3);
-        h1.overlayNode("service create --name web --network shop --constraint node.hostname!=h3 --replicas 2 --publish "
-                + PORT + ":80 --workdir " + directory + SERVER);
-        awaitState(RollingUpgradeNamespaceTest::hasConverged);
-        assertThat(running(h1.state(), "web")).containsExactlyInAnyOrder("h1", "h2");
+        h1.overlayNode("service create --name web --network shop " + placement + " --publish " + PORT + ":80 --workdir "
+                + directory + SERVER);
+        awaitState(this::hasConverged);
+        assertThat(running(h1.state(), "web")).doesNotHaveDuplicates();
         client.use(hosts);
         return List.copyOf(h1.state().services());
     }
@@ -151,13 +152,12 @@ class RollingUpgradeNamespaceTest {
                 .isEmpty();
     }
 
-    private void finish(List<ServiceEntry> stored, String keeper) throws IOException {
+    private void finish(List<ServiceEntry> stored) throws IOException {
         awaitState(state -> state.nodes().stream()
                 .allMatch(node -> state.description(node.id()).hostname().equals(node.name())));
         client.use(hosts);
         assertThat(h1.state().services()).containsAll(stored);
-        assertThat(keeperProcess()).isEqualTo(keeper);
-        assertThat(h3.run("cat", "/proc/" + keeper + "/root/run/secrets/password")
+        assertThat(h3.run("cat", "/proc/" + keeperProcess() + "/root/run/secrets/password")
                         .output())
                 .isEqualTo("42 ducks");
         assertThat(client.lost()).as(this::logs).isEmpty();
@@ -168,8 +168,8 @@ class RollingUpgradeNamespaceTest {
         return h3.run("pgrep", "-xf", "(/.*/)?sleep 1001").orFail().output().strip();
     }
 
-    private static boolean hasConverged(ClusterState state) {
-        return running(state, "web").size() == 2
+    private boolean hasConverged(ClusterState state) {
+        return running(state, "web").size() == servers
                 && running(state, "keeper").equals(List.of("h3"))
                 && state.tasks().stream().allMatch(TaskEntry::isWanted);
     }
