@@ -136,6 +136,11 @@ class PageNamespaceTest {
         awaitText(browser, ".rows", "web.", "this host has no directory " + MARKUP);
         assertThat(browser.evaluate("document.querySelectorAll('main img').length"))
                 .isEqualTo("0");
+        manager.command(
+                "service,create,--name,sick,--env,WORD=turnstone,--health-cmd,echo $WORD; false,--health-interval,1s,--health-retries,1,--,sleep,1000"
+                        .split(","));
+        awaitText(browser, ".rows", "sick.1", "unhealthy");
+        await(() -> manager.command("service", "ps", "sick").contains("turnstone"));
         browser.evaluate("document.getElementById('tab-nodes').click()");
         awaitText(browser, ".rows", "manager, leader", "worker", "linux/");
 

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ record SwarmOverview(
 
     static final int MAX_ERRORS_PER_SERVICE = 10;
     private static final int MAX_MESSAGE_LENGTH = 300;
+    private static final Pattern HEALTH_OUTPUT =
+            Pattern.compile("(unhealthy|health check to pass): .*", Pattern.DOTALL);
 
     /** A node, in the terms of {@link NodesReply.Node}. */
     record Node(
@@ -91,7 +94,7 @@ record SwarmOverview(
                     service.desired(),
                     service.running(),
                     service.replicas().isJob() ? service.completed() : null,
-                    abbreviate(service.waitsFor()));
+                    summarize(service.waitsFor()));
         }
     }
 
@@ -128,7 +131,7 @@ record SwarmOverview(
                     task.node(),
                     state.name().toLowerCase(Locale.ROOT),
                     task.failures(),
-                    abbreviate(task.why()),
+                    summarize(task.why()),
                     task.since().toString());
         }
     }
@@ -196,7 +199,7 @@ record SwarmOverview(
         Optional<UpdateStatus> update = service.update();
         return update.map(each -> new Update(
                         each.state().text(),
-                        abbreviate(each.message()),
+                        summarize(each.message()),
                         each.started().toString(),
                         upToDate))
                 .orElse(null);
@@ -213,7 +216,9 @@ record SwarmOverview(
                 update);
     }
 
-    private static String abbreviate(String message) {
+    /** Shortens a message, and removes the output of a health command, which can quote the task's variables. */
+    private static String summarize(String full) {
+        String message = HEALTH_OUTPUT.matcher(full).replaceFirst("$1");
         return message.length() <= MAX_MESSAGE_LENGTH ? message : message.substring(0, MAX_MESSAGE_LENGTH) + "…";
     }
 }
