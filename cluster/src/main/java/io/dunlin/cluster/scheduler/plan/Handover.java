@@ -20,7 +20,7 @@ record Handover(ServicePlan plan, TaskInspector inspector) {
     }
 
     private void resolve(Slot slot) {
-        // Of several outdated specifications, only the healthiest is worth falling back on.
+        // The slot falls back only on the healthiest of its outdated specifications.
         plan.outdated(slot).stream()
                 .min(inspector.byValue())
                 .ifPresent(best -> plan.stop(
