@@ -22,8 +22,9 @@ record NameFiles(TaskSpec spec, TaskFiles files) {
     private static final String HOSTS = "/etc/hosts";
     private static final String RESOLVER = "/etc/resolv.conf";
 
+    /** A host name alone does not need an entry, so it also works on a host without the file. */
     private boolean hasHosts() {
-        return spec.get(TaskOption.HOSTNAME).isPresent()
+        return (spec.get(TaskOption.HOSTNAME).isPresent() && Files.exists(Path.of(HOSTS)))
                 || !spec.all(TaskOption.HOST).isEmpty();
     }
 
@@ -50,6 +51,12 @@ record NameFiles(TaskSpec spec, TaskFiles files) {
      * @param namespaceResolver the resolv.conf that the node has written for the task's namespace, if it has
      */
     void write(EndpointSpec endpoint, List<IpAddress> nameservers, Path namespaceResolver) throws IOException {
+        for (Mount mount : mounts()) {
+            if (!Files.exists(Path.of(mount.target()))) {
+                throw new IOException("this host has no " + mount.target()
+                        + " over which to mount the task's own: create the file, which may be empty");
+            }
+        }
         if (hasHosts()) {
             write(files.hosts(), hosts(endpoint));
         }
