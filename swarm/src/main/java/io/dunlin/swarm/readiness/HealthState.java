@@ -25,6 +25,7 @@ record HealthState(Health health, int failures, int overdue, boolean isOnTrial, 
     private static final int MAX_OVERDUE = 3;
 
     private static final int MAX_OUTPUT_LENGTH = 200;
+    private static final String UNKNOWN = "cannot run the health check: ";
 
     /**
      * Returns the state after a probe.
@@ -51,7 +52,12 @@ record HealthState(Health health, int failures, int overdue, boolean isOnTrial, 
 
     /** Returns the state after a probe that could not run, which says nothing about the task. */
     HealthState withoutResult(String reason) {
-        return new HealthState(health, failures, overdue, isOnTrial, oneLine("cannot run the check: " + reason));
+        return new HealthState(health, failures, overdue, isOnTrial, oneLine(UNKNOWN + reason));
+    }
+
+    /** Returns whether the last probe could not run. */
+    boolean isUnknown() {
+        return output.startsWith(UNKNOWN);
     }
 
     /** Returns whether the task must be stopped. */

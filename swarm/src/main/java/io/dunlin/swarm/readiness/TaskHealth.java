@@ -43,9 +43,10 @@ public final class TaskHealth implements AutoCloseable {
      * The combined result of the checks.
      *
      * @param isFatal whether the task must be stopped
-     * @param output the output of the last failed probe, or an empty string
+     * @param isUnknown whether the last probe could not run
+     * @param output the output of the last probe if it failed, the reason why it could not run, or an empty string
      */
-    public record Verdict(Health health, boolean isFatal, String output) {}
+    public record Verdict(Health health, boolean isFatal, boolean isUnknown, String output) {}
 
     /**
      * Starts the task's health command, if it has one.
@@ -107,8 +108,8 @@ public final class TaskHealth implements AutoCloseable {
                 .map(HealthMonitor::state)
                 .min(Comparator.comparing((HealthState state) -> !state.isFatal())
                         .thenComparingInt(state -> WORST_FIRST.indexOf(state.health())))
-                .map(state -> new Verdict(state.health(), state.isFatal(), state.output()))
-                .orElse(new Verdict(Health.NONE, false, ""));
+                .map(state -> new Verdict(state.health(), state.isFatal(), state.isUnknown(), state.output()))
+                .orElse(new Verdict(Health.NONE, false, false, ""));
     }
 
     /** Returns how long after the task's start the checks may take to reach their first verdict. */

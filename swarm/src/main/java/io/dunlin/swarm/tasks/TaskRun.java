@@ -51,6 +51,8 @@ final class TaskRun {
     /** The maximum drain timeout that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
 
+    private static final String AWAITING_HEALTH = "waiting for the health check to pass";
+
     private final Context context;
     private final RunningTask task;
     private final CompletableFuture<Integer> ended;
@@ -148,12 +150,12 @@ final class TaskRun {
                 : Optional.of("waiting for the task to listen on " + scan.describeClosed()));
         if (obstacle.isEmpty()) {
             hasServed = true;
-            reportRunning(scan, register(Readiness.except(scan.closed())));
+            reportRunning(scan, verdict, register(Readiness.except(scan.closed())));
         } else {
             if (hasAttached) {
                 var _ = register(verdict.health() == Health.UNHEALTHY ? Readiness.UNHEALTHY : Readiness.STARTING);
             }
-            reportWaiting(obstacle.get(), health.verdictTime());
+            reportWaiting(obstacle.get(), verdict, health.verdictTime());
         }
         boolean isSettled = hasAttached && scan.isListening() && scan.closed().isEmpty();
         if (isSettled || hasRunFor(START_TIMEOUT)) {
@@ -178,26 +180,28 @@ final class TaskRun {
         String output = verdict.output().isEmpty() ? "" : ": " + verdict.output();
         return switch (verdict.health()) {
             case NONE, HEALTHY -> Optional.empty();
-            case STARTING -> Optional.of("waiting for the health check to pass" + output);
+            case STARTING -> Optional.of(AWAITING_HEALTH + output);
             case UNHEALTHY -> Optional.of("unhealthy" + output);
         };
     }
 
-    private void reportRunning(ServicePorts.Scan scan, Optional<String> networkProblem) {
+    private void reportRunning(ServicePorts.Scan scan, TaskHealth.Verdict verdict, Optional<String> networkProblem) {
         String closed = scan.closed().isEmpty() ? "" : "not listening on " + scan.describeClosed();
-        String text = Stream.of(restarts, closed, networkProblem.orElse(""))
+        String text = Stream.of(
+                        restarts, closed, verdict.isUnknown() ? verdict.output() : "", networkProblem.orElse(""))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
         context.status().report(TaskPhase.RUNNING, text);
     }
 
     /** Reports a slow start. Nothing is reported at first, so that an adopted task stays in its earlier phase. */
-    private void reportWaiting(String obstacle, Duration verdictTime) {
+    private void reportWaiting(String obstacle, TaskHealth.Verdict verdict, Duration verdictTime) {
         if (hasServed || hasRunFor(START_TIMEOUT.plus(verdictTime))) {
             context.status().report(TaskPhase.FAILED, obstacle);
         } else if (hasRunFor(SLOW_START)) {
             // A probe's output may differ each time, and every report is a Raft log entry. Show it only on failure.
-            context.status().report(TaskPhase.STARTING, obstacle.split(": ", 2)[0]);
+            boolean hidesOutput = obstacle.startsWith(AWAITING_HEALTH) && !verdict.isUnknown();
+            context.status().report(TaskPhase.STARTING, hidesOutput ? AWAITING_HEALTH : obstacle);
         }
     }
 
@@ -225,7 +229,9 @@ final class TaskRun {
             return;
         }
         Host host = context.host();
-        context.attachments().drain(Collections.min(List.of(grace.plus(PROPAGATION_DELAY), MAX_DRAIN)));
+        // Connections survive the second grace period too, in which the signaled task finishes its requests.
+        context.attachments()
+                .drain(Collections.min(List.of(grace.multipliedBy(2).plus(PROPAGATION_DELAY), MAX_DRAIN)));
         long end = host.nanoClock().getAsLong() + grace.toNanos();
         host.pause().sleep(Collections.min(List.of(grace, PROPAGATION_DELAY)));
         while (!task.isIdle() && !ended.isDone() && host.nanoClock().getAsLong() - end < 0) {

@@ -115,6 +115,10 @@ class TaskReadinessTest {
         node.advance(10);
         node.isEngineUp = false;
         node.advance(300);
+        assertThat(node.readiness).isEqualTo(Readiness.READY);
+        assertThat(node.status()).isEqualTo("RUNNING HEALTHY cannot run the health check: connection refused");
+        node.isEngineUp = true;
+        node.advance(10);
         assertServesInItsFirstRun();
     }
 
