@@ -81,8 +81,20 @@ class ServiceDefinitionTest {
                 .hasSize(1)
                 .doesNotContainAnyElementsOf(before.spec().vips());
         assertThat(updateTasks(tasks -> tasks.remove(TaskOption.NETWORK, "back"))
-                        .tasks())
-                .isEqualTo(before.tasks());
+                        .tasks()
+                        .orElseThrow()
+                        .all(TaskOption.NETWORK))
+                .containsExactly(NetworkAttachment.of("front"));
+    }
+
+    @Test
+    void removingAnAliasDoesNotReturnAServiceToItsPreviousNetwork() throws IOException {
+        swarm.createService(WEB);
+        updateTasks(tasks -> tasks.set(TaskOption.NETWORK, NetworkAttachment.of("back", "www"))
+                .remove(TaskOption.NETWORK, "front"));
+        assertThat(updateTasks(tasks -> tasks.set(TaskOption.NETWORK, NetworkAttachment.of("back")))
+                        .network())
+                .isEqualTo("back");
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.dunlin.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -107,10 +109,17 @@ class TaskOptionTest {
     }
 
     @Test
-    void aSpecificationWithoutOptionsIsStoredAsInVersion020() {
-        TaskSpec spec = IMAGE.set(TaskOption.INIT, true).set(TaskOption.INIT, false);
-        assertThat(TaskSettings.of(spec, Replicas.of(1)).run())
-                .isEqualTo("{\"command\":[\"nginx\"],\"kind\":[\"image\"]}");
+    void aSpecificationOfVersion020KeepsItsTextAndItsImageIsNotCheckedUntilItChanges() {
+        String stored = "{\"command\":[\"nginx\"],\"kind\":[\"image\"]}";
+        TaskSpec same = IMAGE.set(TaskOption.INIT, true).set(TaskOption.INIT, false);
+        assertThat(TaskSettings.update(stored, same, Replicas.of(2)).run()).isEqualTo(stored);
+        assertThat(TaskSettings.readAssigned(stored).isSet(TaskOption.NO_HEALTHCHECK))
+                .isTrue();
+
+        String changed =
+                TaskSettings.update(stored, IMAGE.again(), Replicas.of(2)).run();
+        assertThat(TaskSettings.readAssigned(changed)).isEqualTo(IMAGE.again());
+        assertThat(EncodedTaskSpec.minLevel(changed)).isEqualTo(ClusterState.TASKS_LEVEL);
     }
 
     @Test

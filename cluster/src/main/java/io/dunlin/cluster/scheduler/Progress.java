@@ -4,9 +4,11 @@ import io.dunlin.cluster.state.ServiceEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -59,6 +61,18 @@ public final class Progress {
         if (settings.containsKey(STAMP)) {
             settings.put(STAMP, stamp(settings));
         }
+    }
+
+    /** Forgets all slots, after a change between slot numbers and node IDs. */
+    static void forgetSlots(Map<String, String> settings) {
+        List.of(FINISHED, SUCCEEDED, FAILED, SLOTS, VACATED).forEach(name -> put(settings, name, ""));
+    }
+
+    /** Returns the settings without the progress, which leaves what users have set. */
+    public static Map<String, String> omit(Map<String, String> settings) {
+        var others = new TreeMap<>(settings);
+        others.keySet().removeIf(key -> key.startsWith(PREFIX));
+        return others;
     }
 
     /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */

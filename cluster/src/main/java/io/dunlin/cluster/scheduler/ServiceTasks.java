@@ -255,6 +255,9 @@ public record ServiceTasks(
      */
     public SortedMap<String, String> applyTo(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
+        if (isGlobal() != Integer.toString(GLOBAL).equals(settings.get(REPLICAS))) {
+            Progress.forgetSlots(after);
+        }
         writeTo(after);
         String previous = after.putIfAbsent(ServiceEntry.RUN, run);
         if (run.equals(previous)) {

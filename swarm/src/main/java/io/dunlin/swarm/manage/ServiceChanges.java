@@ -4,7 +4,9 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.scheduler.Progress;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -41,6 +43,9 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** The pause before a retry, in which a follower's replica can catch up. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+    /** The time allowed for a commit that the scheduler has already proposed. */
+    private static final Duration SCHEDULER_COMMIT_TIME = Duration.ofMillis(250);
 
     /** Computes a service's new ports and settings. */
     private interface Change {
@@ -139,8 +144,10 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
-        return entry.settings(TaskSettings.of(spec, replicas)
-                .applyTo(entry.settings(), host.clock().millis()));
+        String stored = entry.settings().get(ServiceEntry.RUN);
+        ServiceTasks tasks =
+                stored == null ? TaskSettings.of(spec, replicas) : TaskSettings.update(stored, spec, replicas);
+        return entry.settings(tasks.applyTo(entry.settings(), host.clock().millis()));
     }
 
     private ServiceNetworks networks() throws IOException {
@@ -179,7 +186,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             if (outcome instanceof Outcome.Rejected rejected
                     && rejected.reason() == Outcome.Reason.STALE
                     && attempt < MAX_ATTEMPTS) {
-                pause();
+                pause(RETRY_DELAY);
                 continue;
             }
             Commits.requireAccepted(outcome);
@@ -187,17 +194,39 @@ record ServiceChanges(ClusterMember member, Host host) {
             // changed the service again.
             var _ = manager.find(
                     state -> state.service(id).filter(now -> !now.equals(before) || isApplied(after, now)));
-            return;
+            if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
+                return;
+            }
         }
+    }
+
+    /**
+     * Returns whether the scheduler has undone a change. Below format level 7 there are no conditional updates, so the
+     * scheduler can write back the settings that it read just before the change was committed.
+     */
+    private boolean wasOverwritten(ServiceEntry before, ServiceEntry after) throws IOException {
+        ClusterStore manager = member.requireManager();
+        if (!before.hasTasks() || isSame(before, after) || manager.read(ClusterState::isExtended)) {
+            return false;
+        }
+        pause(SCHEDULER_COMMIT_TIME);
+        return manager.read(state -> state.service(before.id()))
+                .filter(now -> isSame(before, now))
+                .isPresent();
+    }
+
+    private static boolean isSame(ServiceEntry one, ServiceEntry other) {
+        return one.ports().equals(other.ports())
+                && Progress.omit(one.settings()).equals(Progress.omit(other.settings()));
     }
 
     private static boolean isApplied(ServiceEntry change, ServiceEntry now) {
         return now.settings().equals(change.settings()) && PublishedPorts.has(now, PublishedPorts.of(change));
     }
 
-    private void pause() throws InterruptedIOException {
+    private void pause(Duration time) throws InterruptedIOException {
         try {
-            host.pause().sleep(RETRY_DELAY);
+            host.pause().sleep(time);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted before the service was updated");

@@ -70,8 +70,8 @@ record ServiceNetworks(List<NetworkEntry> all) {
      * Returns the specification in its stored form.
      *
      * @param own the ID of the service's own network before this change
-     * @param before the networks that the stored specification lists. If they are unchanged, they stay listed, because
-     *     any difference in the specification would start a rolling update
+     * @param before the networks that the stored specification lists. Once listed, networks stay listed: a specification
+     *     without a list could equal the previous one, and would then restore the previous network like a rollback
      */
     TaskSpec stored(TaskSpec spec, String own, List<NetworkAttachment> before) {
         TaskSpec after = spec.unset(TaskOption.NETWORK);
@@ -88,6 +88,9 @@ record ServiceNetworks(List<NetworkEntry> all) {
         boolean isImplied = networks.size() == 1
                 && networks.getFirst().aliases().isEmpty()
                 && named(networks.getFirst().name()).id().equals(own);
-        return isImplied && !networks.equals(before) ? after.unset(TaskOption.NETWORK) : after;
+        if (!before.isEmpty()) {
+            return listed(after, own);
+        }
+        return isImplied ? after.unset(TaskOption.NETWORK) : after;
     }
 }

@@ -17,6 +17,7 @@ import io.dunlin.swarm.spec.OptionKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,13 @@ public final class TaskSettings {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int MILLI = 1000;
 
+    /**
+     * The key that marks an image's specification as subject to the image's {@code HEALTHCHECK}. Version 0.2.0 ignored
+     * that check, so a service that it stored may work although the check fails. Such a service gets the mark with its
+     * next rolling update, which pauses if the check fails. Version 0.2.0 preserves the key and ignores it.
+     */
+    private static final String IMAGE_HEALTH = "imageHealth";
+
     private TaskSettings() {}
 
     /**
@@ -36,8 +44,22 @@ public final class TaskSettings {
      * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
      */
     public static ServiceTasks of(TaskSpec spec, Replicas replicas) {
+        return of(write(spec), spec, replicas);
+    }
+
+    /**
+     * Converts the settings of an existing service. An unchanged specification keeps its stored text, because any
+     * difference would start a rolling update.
+     *
+     * @param stored the service's current encoded specification
+     */
+    public static ServiceTasks update(String stored, TaskSpec spec, Replicas replicas) {
+        return of(read(stored).equals(spec) ? stored : write(spec), spec, replicas);
+    }
+
+    private static ServiceTasks of(String run, TaskSpec spec, Replicas replicas) {
         return new ServiceTasks(
-                write(spec),
+                run,
                 spec.kind(),
                 replicas.isOnEveryNode() ? ServiceTasks.GLOBAL : replicas.count(),
                 replicas.constraints().stream().map(Constraint::parse).toList(),
@@ -112,8 +134,12 @@ public final class TaskSettings {
                 .map(network -> new EncodedTaskSpec.Network(network.name(), network.aliases()))
                 .toList();
         boolean hasOptions = spec.toMap().keySet().stream().anyMatch(key -> key.startsWith(OptionKeys.PREFIX));
+        var values = new TreeMap<>(spec.toMap());
+        if (spec.kind().equals(TaskSpec.IMAGE)) {
+            values.put(IMAGE_HEALTH, List.of());
+        }
         try {
-            return new EncodedTaskSpec(secrets, networks, hasOptions, JSON.writeValueAsString(spec.toMap())).text();
+            return new EncodedTaskSpec(secrets, networks, hasOptions, JSON.writeValueAsString(values)).text();
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }
@@ -125,6 +151,20 @@ public final class TaskSettings {
      * @throws IllegalArgumentException if any part is invalid; the message does not quote the input
      */
     public static TaskSpec read(String run) {
+        var values = new TreeMap<>(parse(run).toMap());
+        values.remove(IMAGE_HEALTH);
+        return TaskSpec.of(values);
+    }
+
+    /** Works like {@link #read}, but turns the image's health check off if version 0.2.0 stored the specification. */
+    public static TaskSpec readAssigned(String run) {
+        TaskSpec spec = read(run);
+        boolean isExempt =
+                spec.kind().equals(TaskSpec.IMAGE) && !parse(run).toMap().containsKey(IMAGE_HEALTH);
+        return isExempt ? spec.set(TaskOption.NO_HEALTHCHECK, true) : spec;
+    }
+
+    private static TaskSpec parse(String run) {
         try {
             TaskSpec spec = TaskSpec.of(JSON.readValue(
                     EncodedTaskSpec.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));

@@ -59,7 +59,7 @@ record Assignment(
                         new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
                         new Templates.Node(node, host.hostname(), host.os(), host.architecture()),
                         new Templates.Task(task.id(), name, task.slot()))
-                .expand(TaskSettings.read(task.run()));
+                .expand(TaskSettings.readAssigned(task.run()));
         rejectNul(spec);
         return new Assignment(
                 task.id(),

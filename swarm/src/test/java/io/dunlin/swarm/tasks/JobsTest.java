@@ -33,6 +33,14 @@ class JobsTest {
     }
 
     @Test
+    void aGlobalServiceWithFinishedSlotsCanBecomeAReplicatedOne() {
+        swarm.createService(ONCE, Replicas.onEveryNode());
+        assertThat(running()).hasSize(3);
+        swarm.updateService(ONCE, Replicas.of(5));
+        assertThat(running()).extracting(TaskEntry::slot).contains(1, 2, 3, 4);
+    }
+
+    @Test
     void aReplicatedJobRunsItsCompletionsAFewAtATimeAndAgainWhenForced() {
         Replicas replicas = Replicas.job(5).maxConcurrent(2);
         swarm.createService(JOB, replicas);
