@@ -155,7 +155,8 @@ public record TaskEntry(
         return result == TaskResult.NONE ? extension(details, attempts, networks, currentResult()) : this;
     }
 
-    private TaskResult currentResult() {
+    /** Returns the result that the current status implies, whether or not the task is still wanted. */
+    public TaskResult currentResult() {
         if (phase == TaskPhase.FAILED || details.health() == TaskDetails.Health.UNHEALTHY) {
             return TaskResult.FAILED;
         }

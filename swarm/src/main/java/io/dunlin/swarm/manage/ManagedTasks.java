@@ -148,15 +148,12 @@ record ManagedTasks(ClusterMember member, Host host) {
     }
 
     private static Optional<SwarmTask.Result> result(TaskEntry task) {
-        if (task.phase() == TaskPhase.COMPLETE && task.isWanted()) {
-            return Optional.of(
-                    task.details().exitCode().orElse(0) == 0 ? SwarmTask.Result.COMPLETE : SwarmTask.Result.FAILED);
-        }
-        if (task.phase() != TaskPhase.ENDED) {
+        boolean hasCompleted = task.phase() == TaskPhase.COMPLETE && task.isWanted();
+        if (!hasCompleted && task.phase() != TaskPhase.ENDED) {
             return Optional.empty();
         }
         return Optional.of(
-                switch (task.result()) {
+                switch (hasCompleted ? task.currentResult() : task.result()) {
                     case COMPLETE -> SwarmTask.Result.COMPLETE;
                     case FAILED, LOST -> SwarmTask.Result.FAILED;
                     case SHUTDOWN, NONE -> SwarmTask.Result.SHUTDOWN;

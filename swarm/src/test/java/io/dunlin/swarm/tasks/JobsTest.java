@@ -2,7 +2,9 @@ package io.dunlin.swarm.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.plan.TaskCounts;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Role;
@@ -95,6 +97,12 @@ class JobsTest {
         remove(lost);
         agents.restartLeader();
         assertThat(running()).isEmpty();
+        assertThat(swarm.read(state -> TaskPlanner.plan(state, Observed.NOTHING, () -> "", 0))
+                        .waiting()
+                        .values())
+                .singleElement()
+                .asString()
+                .startsWith("2 of 2 tasks have ended");
 
         swarm.updateService(ONCE, Replicas.of(0));
         agents.run(1);

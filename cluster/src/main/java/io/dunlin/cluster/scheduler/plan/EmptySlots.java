@@ -49,6 +49,20 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
             plan.pendingReason = missing + " of " + plan.slots.size() + " tasks have no suitable node: " + summary;
         } else if (heldBack > 0) {
             plan.pendingReason = heldBack + " of " + plan.slots.size() + " tasks wait for the other nodes to come up";
+        } else if (plan.pendingReason.isEmpty()) {
+            reportAbandoned();
+        }
+    }
+
+    /** Explains why a service stays below its desired count although no task is pending. */
+    private void reportAbandoned() {
+        long abandoned = plan.slots.values().stream()
+                .filter(slot -> slot.isEmpty() && !slot.isStopping)
+                .filter(slot -> plan.finished.contains(slot.key) && !plan.succeeded.contains(slot.key))
+                .count();
+        if (abandoned > 0) {
+            plan.pendingReason = abandoned + " of " + plan.slots.size()
+                    + " tasks have ended, and their restart policy does not replace them: run \"service update --force\"";
         }
     }
 
