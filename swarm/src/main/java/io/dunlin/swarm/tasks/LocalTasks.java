@@ -56,6 +56,9 @@ final class LocalTasks {
         /** Whether the task's supervisor has ended without confirming that the task has stopped. */
         volatile boolean isAbandoned;
 
+        /** Whether the task has been recorded as lost, so that its supervisor does not protect it from a sweep. */
+        boolean isLost;
+
         /** Whether the task is left to the next sweep. */
         boolean isOrphan;
 
@@ -111,7 +114,7 @@ final class LocalTasks {
             kept.addAll(tasks.keySet());
             assigned.stream().filter(LocalTasks::mustRun).forEach(task -> running.add(task.id()));
             tasks.forEach((id, local) -> {
-                if (local.isSupervised()) {
+                if (local.isSupervised() && !local.isLost) {
                     running.add(id);
                 }
             });
@@ -168,6 +171,10 @@ final class LocalTasks {
                 local.origin = Origin.STARTED;
             }
             if (local.supervisor != null) {
+                if (task.isComplete() && local.supervisor.isLost() && !local.isLost) {
+                    local.isLost = true;
+                    cleaner.requestSweep(runners.all());
+                }
                 local.supervisor.update(round.view(), task, ports(round, task, local));
             } else if (!task.isWanted() && !local.isOrphan) {
                 stopUnsupervised(round, task, local, wasAbandoned);

@@ -59,6 +59,7 @@ final class TaskSupervisor {
     private volatile boolean isViewExtended;
     private volatile boolean isStartRecorded;
     private volatile boolean isResultRecorded;
+    private volatile boolean isLost;
     private volatile boolean isUnwanted;
     private volatile boolean isShuttingDown;
 
@@ -105,6 +106,11 @@ final class TaskSupervisor {
         thread.start();
     }
 
+    /** Returns whether the task was not found. It may still be running if its runner does not implement adoption. */
+    boolean isLost() {
+        return isLost;
+    }
+
     boolean isAlive() {
         return thread.isAlive();
     }
@@ -126,12 +132,16 @@ final class TaskSupervisor {
         }
     }
 
-    /** Tells the supervisor whether its result is recorded, during a shutdown. */
+    /** Tells the supervisor during a shutdown whether its result is recorded, and whether its task is still wanted. */
     void updateResult(NodeView view) {
-        if (view.tasks().orElse(List.of()).stream()
-                .anyMatch(task -> task.id().equals(assignment.id()) && task.isComplete())) {
-            isResultRecorded = true;
-            wakeup.wake();
+        for (NodeView.Task task : view.tasks().orElse(List.of())) {
+            if (task.id().equals(assignment.id())) {
+                if (!task.isWanted()) {
+                    stop();
+                }
+                isResultRecorded = task.isComplete();
+                wakeup.wake();
+            }
         }
     }
 
@@ -251,6 +261,7 @@ final class TaskSupervisor {
             task = execution.adopt();
             isAdopted = task.isPresent() && !hasStarted;
             if (task.isEmpty() && policy.runsOnce() && assignment.origin() == Assignment.Origin.STARTED) {
+                isLost = true;
                 return new RunResult.Failed("lost when its node restarted");
             }
             task = task.isPresent() ? task : launch();

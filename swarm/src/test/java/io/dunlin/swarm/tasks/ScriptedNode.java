@@ -60,6 +60,8 @@ final class ScriptedNode implements AutoCloseable {
     volatile Probe probe = _ -> new ProbeResult(true, "");
     volatile boolean isEngineUp = true;
     volatile boolean canStart = true;
+    volatile boolean canAdopt = true;
+    volatile Runnable onEnd = () -> {};
     volatile Readiness readiness = Readiness.UNHEALTHY;
 
     private TaskAgent agent;
@@ -107,6 +109,7 @@ final class ScriptedNode implements AutoCloseable {
 
         @Override
         public void end(Duration grace) {
+            onEnd.run();
             isEnded = true;
         }
     }
@@ -141,7 +144,10 @@ final class ScriptedNode implements AutoCloseable {
         @Override
         public Optional<RunningTask> adopt(TaskOrder task) throws IOException {
             requireEngine();
-            return runs.stream().filter(run -> !run.isEnded).findFirst().map(run -> run);
+            return runs.stream()
+                    .filter(run -> canAdopt && !run.isEnded)
+                    .findFirst()
+                    .map(run -> run);
         }
 
         @Override

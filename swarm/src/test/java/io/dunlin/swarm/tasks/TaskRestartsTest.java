@@ -6,7 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.scheduler.TaskKinds;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.Replicas;
@@ -95,6 +97,17 @@ class TaskRestartsTest {
     }
 
     @Test
+    void aTaskThatItsRunnerCannotAdoptIsSweptOnceItIsReportedAsLost() {
+        node.canAdopt = false;
+        node.assign(ONCE);
+        node.crash();
+        node.restart();
+        assertThat(node.status()).isEqualTo("COMPLETE NONE lost when its node restarted");
+        assertThat(node.runs).hasSize(1).allMatch(run -> run.isSwept);
+        assertThat(node.logs).containsExactly(TASK);
+    }
+
+    @Test
     void aShutdownCompletesATaskThatRunsOnce() {
         node.assign(ONCE);
         node.shutDown();
@@ -103,6 +116,18 @@ class TaskRestartsTest {
         node.advance(60);
         assertThat(node.runs).hasSize(1).allMatch(run -> run.isEnded);
         assertThat(node.logs).containsExactly(TASK);
+    }
+
+    @Test
+    void theHistoryKeepsTheReasonIfTheSchedulerRetiresTheTaskDuringTheShutdown() {
+        node.assign(ONCE);
+        int plans = node.swarm.read(ClusterState::taskPlans);
+        node.onEnd = () -> node.swarm.commit(node.swarm.leader, new Command.PlanTasks(plans, List.of(), List.of(TASK)));
+        node.shutDown();
+        node.restart();
+        List<String> reasons = node.swarm.read(
+                state -> state.history().stream().map(TaskEntry::text).toList());
+        assertThat(reasons).containsExactly("stopped because its node was shut down");
     }
 
     @Test
