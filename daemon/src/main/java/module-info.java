@@ -22,4 +22,6 @@ module io.dunlin.daemon {
             com.fasterxml.jackson.databind;
     opens io.dunlin.daemon.swarm to
             com.fasterxml.jackson.databind;
+    opens io.dunlin.daemon.web to
+            com.fasterxml.jackson.databind;
 }
