@@ -9,7 +9,7 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.overlay.SwarmServices;
-import io.dunlin.swarm.tasks.TaskNetworks;
+import io.dunlin.swarm.tasks.agent.TaskNetworks;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

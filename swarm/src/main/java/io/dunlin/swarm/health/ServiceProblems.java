@@ -10,7 +10,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
-import io.dunlin.swarm.tasks.CrashLoop;
+import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

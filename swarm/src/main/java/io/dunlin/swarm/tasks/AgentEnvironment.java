@@ -6,28 +6,28 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What a {@link TaskAgent} needs from its surroundings. The agent creates every thread with this factory, and every
+ * What a {@code TaskAgent} needs from its surroundings. The agent creates every thread with this factory, and every
  * timed wait uses the host's sleep function, so that a simulation can run it deterministically on virtual time.
  *
  * @param hostname the host's name; if empty, the node's name is reported instead
  * @param attachments creates the network attachments of a task
  * @param log receives log messages
  */
-record AgentEnvironment(
+public record AgentEnvironment(
         Host host,
         ThreadFactory threads,
         String hostname,
         Function<Assignment, TaskAttachments> attachments,
         Consumer<String> log) {
     /** Returns a thread that has not been started. */
-    Thread newThread(String name, Runnable code) {
+    public Thread newThread(String name, Runnable code) {
         Thread thread = threads.newThread(code);
         thread.setName(name);
         return thread;
     }
 
     /** Returns the time on the monotonic clock, in nanoseconds. */
-    long now() {
+    public long now() {
         return host.nanoClock().getAsLong();
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
  * @param attempts the number of restarts that the slot's earlier tasks have used
  * @param failures the number of failures that an earlier run of this node has reported
  */
-record Assignment(
+public record Assignment(
         String id,
         String name,
         String service,
@@ -35,7 +35,7 @@ record Assignment(
     private static final int MAX_NAME_LENGTH = 63;
 
     /** What may have happened to a task before this agent first saw it. */
-    enum Origin {
+    public enum Origin {
         /** The task was assigned while this agent was running. */
         NEW,
         /** The task was assigned before the agent started, but the managers have no record of its start. */
@@ -50,7 +50,7 @@ record Assignment(
      * @param node this node's ID
      * @throws IllegalArgumentException if the task's specification or one of its templates is invalid
      */
-    static Assignment of(
+    public static Assignment of(
             NodeView view, NodeView.Task task, ServiceEntry service, Origin origin, String node, NodeDescription host) {
         String suffix = (task.slot() == 0 ? "." : "." + task.slot() + ".") + TaskEntry.shortId(task.id());
         String name = service.name().substring(0, Math.min(service.name().length(), MAX_NAME_LENGTH - suffix.length()))
@@ -89,7 +89,7 @@ record Assignment(
     }
 
     /** Returns whether an earlier agent may have started the task. */
-    boolean isInherited() {
+    public boolean isInherited() {
         return origin != Origin.NEW;
     }
 }

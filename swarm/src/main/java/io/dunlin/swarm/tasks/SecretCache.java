@@ -6,14 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Caches the secrets, configs and registry credentials of one task. Each is fetched once, so that the task can restart while no manager is
- * reachable. Thread-safe.
+ * Caches the secrets, configs and registry credentials of one task. Each is fetched once, so that the task can restart
+ * while no manager is reachable. Thread-safe.
  */
-final class SecretCache {
+public final class SecretCache {
     private final ClusterMember member;
     private final Map<String, byte[]> byName = new HashMap<>();
 
-    SecretCache(ClusterMember member) {
+    public SecretCache(ClusterMember member) {
         this.member = member;
     }
 
@@ -22,7 +22,7 @@ final class SecretCache {
      *
      * @param description how an error message refers to the entry
      */
-    synchronized byte[] get(String name, String description) throws IOException {
+    public synchronized byte[] get(String name, String description) throws IOException {
         byte[] content = byName.get(name);
         if (content == null) {
             try {

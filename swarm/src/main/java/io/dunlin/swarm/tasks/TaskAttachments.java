@@ -13,7 +13,7 @@ import java.util.Optional;
  * One task's networks, and its role as a backend of its service in each of them. A simulation substitutes its own
  * implementation. Confined to the supervisor's thread, except for {@link #probe}.
  */
-interface TaskAttachments {
+public interface TaskAttachments {
     /** Joins the networks for a new run of the task, and returns them. The node stays in them until {@link #leave}. */
     List<OverlayNetwork> join() throws IOException;
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reports this node's capacity and task status to the managers. Each report is retried until it is accepted, and only
  * the latest status of each task is sent. Thread-safe.
  */
-final class TaskReports implements AutoCloseable {
+public final class TaskReports implements AutoCloseable {
     /** The maximum length of a task status message. Managers do not store longer messages. */
     private static final int MAX_MESSAGE_LENGTH = 500;
 
@@ -48,7 +48,7 @@ final class TaskReports implements AutoCloseable {
     private @Nullable NodeCapacity capacity;
     private boolean isSending;
 
-    TaskReports(ClusterMember member, AgentEnvironment environment, FailureLog failures) {
+    public TaskReports(ClusterMember member, AgentEnvironment environment, FailureLog failures) {
         this.failures = failures;
         this.member = member;
         this.host = environment.host();
@@ -58,23 +58,23 @@ final class TaskReports implements AutoCloseable {
         thread.start();
     }
 
-    void report(String task, TaskPhase phase, String message) {
+    public void report(String task, TaskPhase phase, String message) {
         report(task, phase, message, TaskDetails.NONE);
     }
 
-    synchronized void report(String task, TaskPhase phase, String message, TaskDetails details) {
+    public synchronized void report(String task, TaskPhase phase, String message, TaskDetails details) {
         String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
         pending.put(task, new TaskReport(task, phase, text, details));
         queued.wake();
     }
 
-    synchronized void offer(NodeCapacity offered) {
+    public synchronized void offer(NodeCapacity offered) {
         capacity = offered;
         queued.wake();
     }
 
     /** Returns false if the node cannot reach a manager, or the managers have no quorum. */
-    boolean areManagersAvailable() {
+    public boolean areManagersAvailable() {
         return !hasFailed && member.problem().isEmpty();
     }
 
@@ -142,7 +142,7 @@ final class TaskReports implements AutoCloseable {
     }
 
     /** Waits until the managers have accepted all reports, or the timeout expires. Only one thread may wait. */
-    void flush(Duration timeout) throws InterruptedException {
+    public void flush(Duration timeout) throws InterruptedException {
         long end = host.nanoClock().getAsLong() + timeout.toNanos();
         for (Duration left = timeout;
                 left.isPositive() && isBusy();

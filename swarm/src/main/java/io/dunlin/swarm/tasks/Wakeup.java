@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A sleep that other threads can end early. Unlike {@link Object#wait(long)}, it uses the host's sleep function, so it
  * also works on virtual time. Only one thread may sleep at a time; the other methods are thread-safe.
  */
-final class Wakeup {
+public final class Wakeup {
     private final Host host;
 
     // The following fields are guarded by this.
@@ -16,12 +16,12 @@ final class Wakeup {
     private boolean isPending;
     private boolean isClosed;
 
-    Wakeup(Host host) {
+    public Wakeup(Host host) {
         this.host = host;
     }
 
     /** Ends the current sleep, or the next one if no thread is sleeping. */
-    synchronized void wake() {
+    public synchronized void wake() {
         isPending = true;
         if (sleeper != null) {
             sleeper.interrupt();
@@ -30,20 +30,20 @@ final class Wakeup {
     }
 
     /** Makes the current sleep and all later ones throw {@link InterruptedException}. */
-    synchronized void close() {
+    public synchronized void close() {
         isClosed = true;
         wake();
     }
 
     /** Throws if this object has been closed. */
-    synchronized void requireOpen() throws InterruptedException {
+    public synchronized void requireOpen() throws InterruptedException {
         if (isClosed) {
             throw new InterruptedException("closed");
         }
     }
 
     /** Sleeps until the time has passed or {@link #wake} is called. */
-    void sleep(Duration time) throws InterruptedException {
+    public void sleep(Duration time) throws InterruptedException {
         if (begin()) {
             boolean isInterrupted = false;
             try {

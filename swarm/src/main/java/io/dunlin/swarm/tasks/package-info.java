@@ -1,6 +1,7 @@
 /**
- * Runs the tasks of a swarm. {@link io.dunlin.swarm.tasks.Orchestrator} schedules the tasks of all nodes while this
- * node is the Raft leader, and {@link io.dunlin.swarm.tasks.TaskAgent} runs the tasks that are assigned to this node.
+ * What a node's task agent shares with its supervisors: a task's assignment and secrets, the reports to the managers,
+ * and the environment that a simulation replaces. The subpackages depend on this package, and it depends on none of
+ * them.
  */
 @NullMarked
 package io.dunlin.swarm.tasks;

@@ -28,27 +28,27 @@ import java.util.SortedMap;
 import java.util.function.Function;
 
 /** The real cluster state of a swarm on virtual time, without threads. Its first node, "a", is the leader while it is the only manager. */
-final class SteppedSwarm {
-    static final String NETWORK = "backend";
-    static final String SERVICE = "web";
+public final class SteppedSwarm {
+    public static final String NETWORK = "backend";
+    public static final String SERVICE = "web";
 
-    final VirtualTime time = new VirtualTime();
-    final Host host = time.host();
-    final MemoryClusterMember leader;
+    public final VirtualTime time = new VirtualTime();
+    public final Host host = time.host();
+    public final MemoryClusterMember leader;
 
     private final MemoryManagers managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
 
-    SteppedSwarm() {
+    public SteppedSwarm() {
         this(ClusterState.NEWEST_LEVEL);
     }
 
-    SteppedSwarm(int level) {
+    public SteppedSwarm(int level) {
         leader = join("a", Role.MANAGER);
         commit(leader, new Command.RaiseLevel(level));
         commit(leader, new Command.CreateNetwork(NetworkEntry.of(NETWORK, NETWORK)));
     }
 
-    MemoryClusterMember join(String name, Role role) {
+    public MemoryClusterMember join(String name, Role role) {
         try {
             return managers.join(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), role);
         } catch (IOException e) {
@@ -56,7 +56,7 @@ final class SteppedSwarm {
         }
     }
 
-    void commit(MemoryClusterMember sender, Command command) {
+    public void commit(MemoryClusterMember sender, Command command) {
         try {
             assertThat(sender.change(command)).isEqualTo(Outcome.DONE);
         } catch (IOException e) {
@@ -64,7 +64,7 @@ final class SteppedSwarm {
         }
     }
 
-    <T> T read(Function<ClusterState, T> query) {
+    public <T> T read(Function<ClusterState, T> query) {
         try {
             return leader.manager().orElseThrow().read(query);
         } catch (IOException e) {
@@ -72,12 +72,12 @@ final class SteppedSwarm {
         }
     }
 
-    void createService(TaskSpec spec, Replicas replicas) {
+    public void createService(TaskSpec spec, Replicas replicas) {
         ServiceEntry entry = ServiceSettings.entry(SERVICE, NETWORK, ServiceSpec.named(SERVICE));
         commit(leader, new Command.CreateService(entry.settings(settings(entry, spec, replicas))));
     }
 
-    void updateService(TaskSpec spec, Replicas replicas) {
+    public void updateService(TaskSpec spec, Replicas replicas) {
         commit(leader, new Command.UpdateService(SERVICE, List.of(), settings(service(), spec, replicas)));
     }
 
@@ -86,12 +86,12 @@ final class SteppedSwarm {
                 .applyTo(entry.settings(), host.clock().millis());
     }
 
-    ServiceEntry service() {
+    public ServiceEntry service() {
         return read(state -> state.service(SERVICE)).orElseThrow();
     }
 
     /** Returns all tasks, ordered by slot. */
-    List<TaskEntry> tasks() {
+    public List<TaskEntry> tasks() {
         return read(state -> state.tasks().stream()
                 .sorted(Comparator.comparingInt(TaskEntry::slot))
                 .toList());

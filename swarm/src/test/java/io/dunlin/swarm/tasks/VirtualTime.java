@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Time that passes only when a test advances it. A sleeping thread blocks until its deadline is reached. */
-final class VirtualTime {
+public final class VirtualTime {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     private final List<Duration> deadlines = new ArrayList<>();
     private Duration elapsed = Duration.ZERO;
 
-    Host host() {
+    public Host host() {
         return new Host(clock(), () -> elapsed().toNanos(), this::sleep, new SecureRandom());
     }
 
@@ -31,11 +31,11 @@ final class VirtualTime {
         return source.withZone(ZoneOffset.UTC);
     }
 
-    synchronized Duration elapsed() {
+    public synchronized Duration elapsed() {
         return elapsed;
     }
 
-    synchronized void advance(Duration time) {
+    public synchronized void advance(Duration time) {
         elapsed = elapsed.plus(time);
         notifyAll();
     }
@@ -60,13 +60,13 @@ final class VirtualTime {
     }
 
     /** Waits until a thread sleeps, and returns how long it has left. */
-    Duration awaitSleep() {
+    public Duration awaitSleep() {
         await(() -> shortestSleep().isPresent());
         return shortestSleep().orElseThrow();
     }
 
     /** Wakes one sleeping thread after another, until the condition holds. */
-    void advanceUntil(BooleanSupplier condition) {
+    public void advanceUntil(BooleanSupplier condition) {
         await(() -> {
             Optional<Duration> next = shortestSleep();
             if (condition.getAsBoolean()) {

@@ -1,0 +1,144 @@
+package io.dunlin.swarm.tasks.agent;
+
+import io.dunlin.lb.Readiness;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.HealthCheck;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.tasks.TaskAttachments;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Attaches a task to the overlay networks of a running node. */
+final class OverlayAttachments implements TaskAttachments {
+    private final TaskNetworks networks;
+    private final List<String> names;
+    private final String service;
+    private final Set<String> joined = new LinkedHashSet<>();
+
+    /** The backends of the current run, keyed by network name. */
+    private final Map<String, Backend> backends = new ConcurrentHashMap<>();
+
+    private record Backend(OverlayNetwork network, Endpoint endpoint, Readiness readiness) {
+        String name() {
+            return endpoint.spec().name();
+        }
+    }
+
+    /**
+     * Creates the attachments, without joining any network.
+     *
+     * @param names the names of the task's networks, starting with the service's own
+     */
+    OverlayAttachments(TaskNetworks networks, List<String> names, String service) {
+        this.networks = networks;
+        this.names = List.copyOf(names);
+        this.service = service;
+    }
+
+    @Override
+    public List<OverlayNetwork> join() throws IOException {
+        backends.clear();
+        var all = new ArrayList<OverlayNetwork>();
+        for (String name : names) {
+            all.add(joined.contains(name) ? networks.find(name) : networks.join(name));
+            joined.add(name);
+        }
+        return List.copyOf(all);
+    }
+
+    @Override
+    public Optional<String> register(RunningTask task, Readiness readiness, boolean reattaches) {
+        var problems = new ArrayList<String>();
+        for (String name : names) {
+            String place = names.size() == 1 ? "its network" : "network " + name;
+            try {
+                if (!register(task, name, readiness, reattaches)) {
+                    problems.add("waiting for the task to attach to " + place);
+                }
+            } catch (IOException | RuntimeException e) {
+                problems.add("cannot reattach the task to " + place + ": " + FailureLog.describe(e));
+            }
+        }
+        return problems.stream().findFirst();
+    }
+
+    private boolean register(RunningTask task, String name, Readiness readiness, boolean reattaches)
+            throws IOException {
+        OverlayNetwork network = networks.find(name);
+        Optional<Endpoint> endpoint = endpoint(task, name, network);
+        if (endpoint.isEmpty() && reattaches) {
+            task.returnTo(network);
+            endpoint = endpoint(task, name, network);
+        }
+        if (endpoint.isEmpty()) {
+            backends.remove(name);
+            return false;
+        }
+        var wanted = new Backend(network, endpoint.get(), readiness);
+        Backend before = backends.get(name);
+        if (!wanted.equals(before)) {
+            // The readiness is set first, so that no connection reaches a task that is still starting.
+            network.services().setReadiness(wanted.name(), readiness);
+            if (before == null || !before.endpoint().equals(wanted.endpoint())) {
+                network.services().assign(wanted.name(), List.of(service));
+            }
+            backends.put(name, wanted);
+        }
+        return true;
+    }
+
+    private static Optional<Endpoint> endpoint(RunningTask task, String name, OverlayNetwork network) {
+        String own = task.endpoint(name);
+        return network.endpoints().stream()
+                .filter(endpoint -> endpoint.spec().name().equalsIgnoreCase(own))
+                .findFirst();
+    }
+
+    @Override
+    public boolean probe(HealthCheck check) throws IOException {
+        Backend backend = backends.get(names.getFirst());
+        if (backend == null) {
+            throw new IOException("the task is not attached to its network");
+        }
+        return backend.network().services().probe(backend.name(), check);
+    }
+
+    @Override
+    public void withdraw() {
+        for (Backend backend : backends.values()) {
+            try {
+                backend.network().services().setReadiness(backend.name(), Readiness.UNHEALTHY);
+            } catch (IllegalStateException _) {
+                // The endpoint has been detached, which withdraws it too.
+            }
+        }
+    }
+
+    @Override
+    public void drain(Duration timeout) {
+        for (Backend backend : backends.values()) {
+            try {
+                backend.network().services().drain(backend.name(), timeout);
+            } catch (IllegalStateException _) {
+                // The endpoint has been detached, so it has no connections.
+            }
+        }
+    }
+
+    @Override
+    public void leave() {
+        backends.clear();
+        List<String> all = List.copyOf(joined);
+        joined.clear();
+        all.forEach(networks::leave);
+    }
+}

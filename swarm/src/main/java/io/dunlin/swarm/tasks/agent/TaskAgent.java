@@ -1,0 +1,281 @@
+package io.dunlin.swarm.tasks.agent;
+
+import io.dunlin.cluster.manager.Assignments;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.scheduler.TaskKinds;
+import io.dunlin.cluster.state.NodeCapacity;
+import io.dunlin.cluster.state.NodeDescription;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.tasks.AgentEnvironment;
+import io.dunlin.swarm.tasks.TaskReports;
+import io.dunlin.swarm.tasks.Wakeup;
+import io.dunlin.swarm.tasks.logs.TaskLogs;
+import io.dunlin.swarm.tasks.supervisor.TaskSupervisor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks that the managers assign to this node, and tells the managers what the node can run. One thread
+ * reconciles the {@link LocalTasks} whenever the assignments change, and each task has a {@link TaskSupervisor} with
+ * its own thread. {@code Orchestrator} describes the whole flow. Thread-safe.
+ */
+public final class TaskAgent implements AutoCloseable {
+    /** How long to wait at shutdown for the managers to accept this node's status reports. */
+    private static final Duration SHUTDOWN_REPORT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The same timeout for a node without tasks, whose report only keeps new tasks away. */
+    private static final Duration IDLE_REPORT_TIMEOUT = Duration.ofMillis(250);
+
+    private static final String RECONCILING = "cannot reconcile this node's tasks";
+
+    private final ClusterMember member;
+    private final Resources resources;
+    private final AgentEnvironment environment;
+    private final FailureLog failures;
+    private final ReadyRunners runners;
+    private final TaskReports reports;
+    private final TaskCleaner cleaner;
+    private final LocalTasks tasks;
+    private final Wakeup wakeup;
+    private final Consumer<Assignments> listener = this::onAssignments;
+    private final Thread thread;
+
+    /** Serializes the ways of shutting down. */
+    private final ReentrantLock shutdown = new ReentrantLock();
+
+    private volatile @Nullable NodeView latest;
+
+    // The following fields are guarded by this.
+    private @Nullable NodeCapacity offered;
+    private boolean isOfferExtended;
+    private boolean isStopped;
+
+    /** Starts an agent that reports the node's name as its host name. */
+    public TaskAgent(
+            ClusterMember member,
+            Host host,
+            List<TaskRunner> runners,
+            Resources capacity,
+            TaskNetworks networks,
+            Consumer<String> log) {
+        this(member, host, runners, capacity, "", networks, log);
+    }
+
+    /**
+     * Starts the agent.
+     *
+     * @param runners one runner for each kind of task; if empty, the node reports that it runs no tasks
+     * @param capacity the resources that this node's tasks may reserve
+     * @param hostname the host's name; if empty, the node's name is reported instead
+     * @param log receives log messages
+     */
+    public TaskAgent(
+            ClusterMember member,
+            Host host,
+            List<TaskRunner> runners,
+            Resources capacity,
+            String hostname,
+            TaskNetworks networks,
+            Consumer<String> log) {
+        this(
+                member,
+                runners,
+                capacity,
+                new AgentEnvironment(
+                        host,
+                        Thread.ofVirtual().factory(),
+                        hostname,
+                        task -> new OverlayAttachments(networks, task.networks(), task.service()),
+                        log));
+    }
+
+    public TaskAgent(ClusterMember member, List<TaskRunner> all, Resources capacity, AgentEnvironment environment) {
+        if (all.stream().map(TaskRunner::kind).distinct().count() < all.size()) {
+            throw new IllegalStateException("the node has runners for the task kinds "
+                    + all.stream().map(TaskRunner::kind).toList() + ": register only one runner for each kind");
+        }
+        this.member = member;
+        this.resources = capacity;
+        this.environment = environment;
+        this.failures = new FailureLog(environment.log());
+        this.runners = new ReadyRunners(all, environment, failures);
+        this.reports = new TaskReports(member, environment, failures);
+        this.cleaner = new TaskCleaner(runners, failures, environment.log());
+        this.wakeup = new Wakeup(environment.host());
+        this.tasks = new LocalTasks(member, runners, cleaner, reports, environment, wakeup::wake);
+        this.thread = environment.newThread("dunlin-task-keeper", this::run);
+        member.setQueryHandler(new TaskLogs(runners::everReady));
+        member.addListener(listener);
+        thread.start();
+    }
+
+    /**
+     * Returns the agent's own current errors, one line per error. Task failures are not included, because they are
+     * reported to the managers.
+     */
+    public List<String> failures() {
+        return failures.all();
+    }
+
+    private void onAssignments(Assignments assignments) {
+        latest = assignments.view();
+        wakeup.wake();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                reconcile();
+                wakeup.sleep(ReadyRunners.POLL_INTERVAL); // Periodic rounds also retry failed operations.
+            }
+        } catch (InterruptedException _) {
+            // The agent was closed.
+        }
+    }
+
+    private void reconcile() {
+        try {
+            NodeView view = latest;
+            if (view == null || view.tasks().isEmpty()) {
+                return;
+            }
+            cleaner.requestSweep(runners.poll());
+            NodeDescription description = HostDescription.of(
+                    environment.hostname().isEmpty() ? view.name() : environment.hostname(), runners.labels());
+            if (member.isRemoved()) {
+                tasks.reconcile(view, List.of(), List.of(), description); // They have been rescheduled elsewhere.
+            } else {
+                tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
+                offer(new NodeCapacity(runners.offeredKinds(tasks.kinds()), resources, description), view.isExtended());
+            }
+            failures.clear(RECONCILING);
+        } catch (RuntimeException | Error e) {
+            failures.raise(RECONCILING, e);
+        }
+    }
+
+    /** Reports a changed capacity. The report is repeated when the managers begin to store its description. */
+    private synchronized void offer(NodeCapacity capacity, boolean isExtended) {
+        if (!isStopped && (!capacity.equals(offered) || isExtended != isOfferExtended)) {
+            offered = capacity;
+            isOfferExtended = isExtended;
+            reports.offer(capacity);
+        }
+    }
+
+    /** Ends the reconciliation, and returns the last capacity if this is the first call and one has been reported. */
+    private Optional<NodeCapacity> stopReconciling() {
+        member.removeListener(listener);
+        wakeup.close();
+        synchronized (this) {
+            Optional<NodeCapacity> last = Optional.ofNullable(isStopped ? null : offered);
+            isStopped = true;
+            return last;
+        }
+    }
+
+    /**
+     * Stops all tasks of this node before its host shuts down, so that the managers can reschedule them. The logs of
+     * the tasks in the history are kept. Idempotent.
+     */
+    public void shutDown() throws InterruptedException {
+        shutDown(true);
+    }
+
+    /** Stops all tasks of this node and deletes their logs, because the node is leaving its swarm. Idempotent. */
+    public void removeTasks() throws InterruptedException {
+        shutDown(false);
+    }
+
+    private void shutDown(boolean keepsHistory) throws InterruptedException {
+        shutdown.lockInterruptibly();
+        try {
+            Optional<NodeCapacity> last = stopReconciling();
+            List<TaskSupervisor> all = tasks.close();
+            if (keepsHistory
+                    && (!all.isEmpty() || last.isPresent() && !runners.all().isEmpty())) {
+                // Without task kinds, the managers do not reschedule the stopped tasks on this node. The absence of
+                // resources tells them that the node is shutting down rather than lacking a runner.
+                reports.offer(new NodeCapacity(
+                        List.of(),
+                        Resources.NONE,
+                        last.map(NodeCapacity::description).orElse(NodeDescription.NONE)));
+                reports.flush(all.isEmpty() ? IDLE_REPORT_TIMEOUT : SHUTDOWN_REPORT_TIMEOUT);
+            }
+            all.forEach(keepsHistory ? TaskSupervisor::stopForShutdown : TaskSupervisor::stopForLeaving);
+            join(all);
+            if (keepsHistory && !all.isEmpty()) {
+                reports.flush(SHUTDOWN_REPORT_TIMEOUT);
+            }
+            deleteLogs(keepsHistory);
+            close();
+        } finally {
+            shutdown.unlock();
+        }
+    }
+
+    private void join(List<TaskSupervisor> all) throws InterruptedException {
+        Consumer<Assignments> results = assignments -> all.forEach(task -> task.updateResult(assignments.view()));
+        member.addListener(results);
+        try {
+            for (TaskSupervisor task : all) {
+                task.join();
+            }
+        } finally {
+            member.removeListener(results);
+        }
+    }
+
+    /** Deletes the logs that nobody can ask for after a shutdown. */
+    private void deleteLogs(boolean keepsHistory) throws InterruptedException {
+        NodeView view = member.assignments().map(Assignments::view).orElse(latest);
+        if (view == null || keepsHistory && view.isExtended()) {
+            return;
+        }
+        thread.interrupt();
+        thread.join(); // The cleaner is confined to one thread.
+        Set<String> kept = new HashSet<>();
+        view.tasks().orElse(List.of()).stream()
+                .filter(task -> keepsHistory && task.isComplete())
+                .forEach(task -> kept.add(task.id()));
+        cleaner.retain(kept);
+    }
+
+    /** Announces a restart of the node to the managers, and closes the agent without stopping the tasks. */
+    public void release() throws InterruptedException {
+        shutdown.lockInterruptibly();
+        try {
+            Optional<NodeCapacity> last = stopReconciling();
+            List<TaskSupervisor> all = tasks.close();
+            if (last.isPresent() && !all.isEmpty()) {
+                var kinds = new ArrayList<>(last.get().kinds());
+                kinds.add(TaskKinds.RESTARTING);
+                reports.offer(new NodeCapacity(kinds, resources, last.get().description()));
+                reports.flush(SHUTDOWN_REPORT_TIMEOUT);
+            }
+        } finally {
+            close();
+            shutdown.unlock();
+        }
+    }
+
+    /** Stops supervising the tasks without stopping them. The next agent on this node adopts them. */
+    @Override
+    public void close() {
+        var _ = stopReconciling();
+        tasks.close().forEach(TaskSupervisor::release);
+        thread.interrupt();
+        reports.close();
+    }
+}

@@ -1,0 +1,158 @@
+package io.dunlin.swarm.tasks.orchestrator;
+
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.swarm.overlay.FailureLog;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Detects the nodes whose tasks must be rescheduled. A node is considered lost only if gossip reports it down and no
+ * manager has contact with it. Either signal alone may indicate a partial network failure, during which the node's
+ * tasks keep working. Runs on its own thread, because probes block.
+ */
+final class LostNodes implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /**
+     * The interval at which a node is probed again while gossip reports it as down, in nanoseconds. The interval
+     * applies only after an earlier liveness probe has classified the node as alive or lost.
+     */
+    private static final long REPROBE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** The number of consecutive missed probes after which a node is declared lost. */
+    private static final int MAX_MISSES = 6;
+
+    /**
+     * The number of misses that one failed liveness probe counts as when all managers are reachable. If a manager is
+     * unreachable, a failed probe counts as only one miss, because a live node may still be waiting for that manager.
+     */
+    private static final int FULL_PROBE_WEIGHT = 3;
+
+    /**
+     * The number of consecutive failed probe rounds before an error is reported. It is high enough to tolerate a leader
+     * election.
+     */
+    private static final int FAILURES_BEFORE_REPORT = 25;
+
+    private static final String PROBING = "cannot determine which nodes are down";
+
+    private final ClusterMember member;
+    private final Host host;
+    private final Supplier<Set<String>> gossipMembers;
+    private final FailureLog failureLog;
+    private final Thread thread;
+    private volatile Set<String> lost = Set.of();
+
+    /** The probe state of each node that gossip reports down, keyed by node ID. Confined to the detector's thread. */
+    private final Map<String, Probe> probes = new HashMap<>();
+
+    private int failures; // confined to the detector's thread
+
+    private record Probe(long timeNanos, int misses) {}
+
+    /**
+     * Creates the detector, which does nothing until {@link #start} is called.
+     *
+     * @param gossipMembers supplies the names of the nodes that gossip reports up
+     */
+    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, FailureLog failureLog) {
+        this.failureLog = failureLog;
+        this.member = member;
+        this.host = host;
+        this.gossipMembers = gossipMembers;
+        this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Returns the IDs of the lost nodes. */
+    Set<String> current() {
+        return lost;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                runRound();
+                host.pause(POLL_INTERVAL);
+            }
+        } catch (InterruptedIOException e) {
+            // The detector was closed.
+        }
+    }
+
+    /** Probes the nodes that are due, and updates the set of lost nodes. */
+    void runRound() {
+        try {
+            Optional<? extends ClusterStore> manager =
+                    member.manager().filter(each -> each.leader().equals(Optional.of(member.node())));
+            if (manager.isPresent() && manager.get().read(ClusterState::runsTasks)) {
+                probe(manager.get());
+            } else {
+                probes.clear();
+            }
+            failures = 0;
+            failureLog.clear(PROBING);
+        } catch (IOException | RuntimeException | Error e) {
+            // Keep the previous probe results until the next round.
+            if (++failures >= FAILURES_BEFORE_REPORT && !Thread.currentThread().isInterrupted()) {
+                failureLog.raise(PROBING, e);
+            }
+        }
+        lost = probes.entrySet().stream()
+                .filter(each -> each.getValue().misses() >= MAX_MISSES)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private void probe(ClusterStore manager) throws IOException {
+        Set<String> alive = gossipMembers.get();
+        Set<String> down = manager.read(state -> List.copyOf(state.nodes())).stream()
+                .filter(each -> !each.id().equals(member.node()) && !alive.contains(each.name()))
+                .map(NodeEntry::id)
+                .collect(Collectors.toSet());
+        probes.keySet().retainAll(down);
+        long now = host.nanoClock().getAsLong();
+        Set<String> due = down.stream().filter(id -> isDue(id, now)).collect(Collectors.toSet());
+        if (due.isEmpty()) {
+            return;
+        }
+        Set<String> found = manager.probe(due);
+        int weight = manager.unreachableManagers().isEmpty() ? FULL_PROBE_WEIGHT : 1;
+        long after = host.nanoClock().getAsLong();
+        for (String id : due) {
+            Probe before = probes.getOrDefault(id, new Probe(after, 0));
+            probes.put(id, new Probe(after, found.contains(id) ? 0 : before.misses() + weight));
+        }
+    }
+
+    /**
+     * Returns whether a node is due for a probe. After a missed probe, the node is probed in every round until it
+     * responds or is declared lost.
+     */
+    private boolean isDue(String id, long now) {
+        Probe probe = probes.get(id);
+        return probe == null
+                || probe.misses() > 0 && probe.misses() < MAX_MISSES
+                || now - probe.timeNanos() > REPROBE_NANOS;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,350 @@
+package io.dunlin.swarm.tasks.orchestrator;
+
+import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner.Step;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.swarm.overlay.FailureLog;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reconciles the tasks of all services with their desired state while this node is the Raft leader. These steps lead
+ * from {@code service create} to a running task:
+ * <ol>
+ *   <li>The CLI sends the service to a manager's control API, which calls {@link io.dunlin.swarm.Swarm#createService}.
+ *       An embedding application calls that method directly.
+ *   <li>{@code ServiceChanges} validates the service and encodes its desired state as {@link ServiceTasks}.
+ *   <li>The leader commits {@link Command.CreateService} to the Raft log. Every manager applies the command to its
+ *       {@link ClusterState}, which allocates the virtual IPs and published ports. The CLI then receives its response.
+ *   <li>On the leader, this class detects the state change in its next reconciliation round. It adds information that
+ *       only the leader has: which nodes are lost ({@link LostNodes}), unresponsive or expected back
+ *       ({@link ExpectedNodes}), and each task's uptime and recent failures ({@link TaskTimers}).
+ *   <li>{@link TaskPlanner} compares the desired tasks with the existing ones, and selects a node for each missing
+ *       task.
+ *   <li>The plan is committed as {@link Command.PlanTasks}, which creates the tasks in the {@code ASSIGNED} phase.
+ *   <li>On each selected node, {@link io.dunlin.cluster.manager.Worker} receives the new
+ *       {@link io.dunlin.cluster.manager.Assignments} through its long poll.
+ *   <li>{@code TaskAgent} creates a supervisor for each new task.
+ *   <li>{@code TaskSupervisor} reports {@code STARTING}, joins the task's network, and calls the
+ *       {@link io.dunlin.swarm.TaskRunner}. The runner attaches an endpoint and starts the program or container.
+ *   <li>{@code TaskRun} waits until the task listens on its ports, registers the task as a service backend, and waits
+ *       for its health check to pass.
+ *   <li>{@code TaskReports} commits {@code RUNNING} with {@link Command.ReportTasks}. This state change triggers step 4
+ *       again.
+ * </ol>
+ *
+ * <p>Scaling, rolling updates and rescheduling after a node failure all repeat steps 4 to 11. The progress of an update
+ * and an automatic rollback are service updates that are part of the plan. A task that exits is restarted on the same
+ * node by its supervisor, until the scheduler moves it.
+ *
+ * <p>An exception during a round does not stop the orchestrator. The exception is logged once, and is listed by
+ * {@link #failures} until its cause is resolved.
+ */
+public final class Orchestrator implements AutoCloseable {
+    /** The interval between reconciliation rounds. A round is very cheap if the cluster state has not changed. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** The interval between reconciliation rounds on a node that is not the leader. */
+    private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(500);
+
+    /**
+     * How long the scheduler waits for all nodes to report their capacity. The wait starts after a leader change, or
+     * when the first service with tasks is created. Without it, every task would be assigned to the first node that
+     * reports.
+     */
+    private static final Duration CAPACITY_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * The grace period during which failed requests to the managers are not reported as errors. It is long enough to
+     * cover a leader election.
+     */
+    private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
+
+    /**
+     * The retry delay after scheduling a service has failed. A change to the cluster state triggers the
+     * retry earlier.
+     */
+    private static final Duration ERROR_RETRY = Duration.ofSeconds(5);
+
+    private static final String SCHEDULING = "cannot schedule tasks";
+
+    private final ClusterMember member;
+    private final Host host;
+    private final Consumer<String> log;
+    private final LostNodes lost;
+    private final FailureLog schedulerErrors;
+    private final FailureLog serviceErrors;
+    private final Thread thread;
+
+    // The following fields are confined to the orchestrator's thread.
+    private final ExpectedNodes expected;
+    private final TraitsCache traits = new TraitsCache();
+    private TaskTimers timers;
+    private PlanInputs lastInputs = PlanInputs.UNKNOWN;
+    private long nextPlanAt = Long.MAX_VALUE;
+    private Set<String> restarting = Set.of();
+    private long activeSince;
+    private long lastSuccess;
+    private Map<String, String> waiting = new HashMap<>();
+
+    /** The inputs of the latest scheduling pass. Scheduling is skipped while they are unchanged. */
+    private record PlanInputs(long changes, Set<String> lost, Set<String> unresponsive, Set<String> awaited) {
+        static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of(), Set.of());
+    }
+
+    /**
+     * Starts the orchestrator on its own thread.
+     *
+     * @param log receives log messages
+     */
+    public Orchestrator(ClusterMember member, Host host, OverlayNode node, Consumer<String> log) {
+        this(member, host, () -> liveNames(node), log);
+        lost.start();
+        thread.start();
+    }
+
+    /**
+     * Creates an orchestrator without starting its threads, so that a test can run the reconciliation rounds one at a
+     * time.
+     *
+     * @param gossipMembers supplies the names of the nodes that gossip reports up
+     */
+    public Orchestrator(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, Consumer<String> log) {
+        this.member = member;
+        this.host = host;
+        this.log = log;
+        this.schedulerErrors = new FailureLog(log);
+        this.serviceErrors = new FailureLog(log);
+        this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
+        this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
+        this.lastSuccess = host.nanoClock().getAsLong();
+        this.timers = new TaskTimers(host.nanoClock());
+        this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(this::run);
+    }
+
+    private static Set<String> liveNames(OverlayNode node) {
+        return node.peers().all().stream()
+                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+    }
+
+    LostNodes lostNodes() {
+        return lost;
+    }
+
+    /**
+     * Returns the scheduler's current errors, one line per error. The list is empty unless this node is the leader.
+     * Thread-safe.
+     */
+    public List<String> failures() {
+        return Stream.concat(schedulerErrors.all().stream(), serviceErrors.all().stream())
+                .toList();
+    }
+
+    private void run() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                host.pause(runRound() ? POLL_INTERVAL : IDLE_POLL_INTERVAL);
+            }
+        } catch (InterruptedIOException e) {
+            // The orchestrator was closed.
+        }
+    }
+
+    /**
+     * Runs one reconciliation round. Returns true to run the next round after {@link #POLL_INTERVAL}, or false to wait
+     * for {@link #IDLE_POLL_INTERVAL}.
+     */
+    public boolean runRound() {
+        try {
+            Optional<? extends ClusterStore> manager = member.manager();
+            Optional<String> leader = manager.flatMap(ClusterStore::leader);
+            boolean isLeading = leader.filter(member.node()::equals).isPresent();
+            Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
+            if (!isLeading || !manager.get().read(ClusterState::runsTasks)) {
+                lastInputs = PlanInputs.UNKNOWN;
+                timers = new TaskTimers(host.nanoClock());
+                activeSince = host.nanoClock().getAsLong();
+                serviceErrors.replace(Map.of());
+                succeeded();
+                return isLeading;
+            }
+            schedule(manager.get(), awaited);
+            succeeded();
+        } catch (IOException | RuntimeException | Error e) {
+            lastInputs = PlanInputs.UNKNOWN;
+            boolean isPersistent = host.nanoClock().getAsLong() - lastSuccess > ELECTION_GRACE.toNanos();
+            if (!Thread.currentThread().isInterrupted() && (isPersistent || !(e instanceof IOException))) {
+                schedulerErrors.raise(SCHEDULING, e);
+            }
+        }
+        return true;
+    }
+
+    private void succeeded() {
+        lastSuccess = host.nanoClock().getAsLong();
+        schedulerErrors.clear(SCHEDULING);
+    }
+
+    private void schedule(ClusterStore manager, Set<String> awaited) throws IOException {
+        PlanInputs now = manager.read(state -> observe(state, awaited));
+        boolean isDue = nextPlanAt != Long.MAX_VALUE && host.nanoClock().getAsLong() - nextPlanAt >= 0;
+        if (now.equals(lastInputs) && !isDue || !haveNodesReported(manager, now.lost())) {
+            return;
+        }
+        Step step = manager.read(state -> plan(state, now));
+        nextPlanAt = step.nextStepIn().equals(Step.NEVER)
+                ? Long.MAX_VALUE
+                : host.nanoClock().getAsLong() + step.nextStepIn().toNanos();
+        lastInputs = now;
+        logPending(manager, step);
+        if (!step.isEmpty()) {
+            lastInputs = PlanInputs.UNKNOWN; // Forces another scheduling pass in the next round.
+            commit(manager, step.command());
+        }
+        Map<String, String> errors = step.errors();
+        if (!errors.isEmpty() && step.nextStepIn().compareTo(ERROR_RETRY) > 0) {
+            nextPlanAt = host.nanoClock().getAsLong() + ERROR_RETRY.toNanos();
+        }
+        var named = new HashMap<String, String>();
+        for (Map.Entry<String, String> error : errors.entrySet()) {
+            named.put("service " + name(manager, error.getKey()) + " cannot be scheduled", error.getValue());
+        }
+        serviceErrors.replace(named);
+    }
+
+    private PlanInputs observe(ClusterState state, Set<String> awaited) {
+        if (state.changes() != lastInputs.changes()) {
+            timers.update(state);
+            restarting = ExpectedNodes.restarting(state);
+        }
+        Set<String> down = lost.current();
+        timers.setSilent(
+                Stream.of(down, awaited, restarting).flatMap(Set::stream).collect(Collectors.toSet()));
+        return new PlanInputs(state.changes(), expected.overdue(down, restarting), timers.unresponsiveNodes(), awaited);
+    }
+
+    private Step plan(ClusterState state, PlanInputs inputs) {
+        if (state.changes() != inputs.changes()) {
+            timers.update(state);
+        }
+        traits.beginStep();
+        return TaskPlanner.plan(
+                state,
+                new Observed(inputs.lost(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
+                traits::get,
+                () -> Identifiers.next(host.random()),
+                host.clock().millis());
+    }
+
+    /** Commits a plan, and logs the updates that it pauses or rolls back. */
+    private void commit(ClusterStore manager, Command.PlanTasks plan) throws IOException {
+        var before = new HashMap<String, ServiceEntry>();
+        for (Command.UpdateService update : plan.updates()) {
+            manager.read(state -> state.service(update.service())).ifPresent(each -> before.put(each.id(), each));
+        }
+        boolean isAtomic = manager.read(ClusterState::isExtended);
+        if (!isAccepted(manager, plan)) {
+            return;
+        }
+        for (Command.UpdateService update : plan.updates()) {
+            ServiceEntry service = before.get(update.service());
+            if (service != null && (isAtomic || commitSeparately(manager, update))) {
+                logProgress(service, service.settings(update.settings()));
+            }
+        }
+    }
+
+    /**
+     * Commits a plan's service update below format level 7, where a plan cannot carry it. The managers do not check
+     * there whether a user has changed the service in the meantime, so this method does, as late as it can.
+     */
+    private static boolean commitSeparately(ClusterStore manager, Command.UpdateService update) throws IOException {
+        boolean isCurrent = manager.read(state -> state.service(update.service()))
+                .map(service -> Command.UpdateService.ifUnchanged(service, update.ports(), update.settings()))
+                .filter(update::equals)
+                .isPresent();
+        return isCurrent && isAccepted(manager, update);
+    }
+
+    /**
+     * Commits a command. One that is rejected as stale is not an error: another change was committed in the meantime,
+     * and the next round works from the updated state.
+     */
+    private static boolean isAccepted(ClusterStore manager, Command command) throws IOException {
+        if (!(manager.change(command) instanceof Outcome.Rejected refused)) {
+            return true;
+        }
+        if (refused.reason() != Outcome.Reason.STALE) {
+            throw new IllegalStateException(refused.message());
+        }
+        return false;
+    }
+
+    private void logProgress(ServiceEntry before, ServiceEntry after) {
+        Optional<UpdateProgress> progress = UpdateProgress.of(after);
+        if (!Objects.equals(
+                before.settings().get(ServiceEntry.RUN), after.settings().get(ServiceEntry.RUN))) {
+            log.accept("service " + after.name()
+                    + " is being rolled back to its previous specification because its new tasks are failing");
+        } else if (!progress.equals(UpdateProgress.of(before))) {
+            progress.filter(each -> each.state().isPaused())
+                    .ifPresent(each -> log.accept("service " + after.name() + ": " + each.message()));
+        }
+    }
+
+    /** Returns whether every live node has reported its capacity, or {@link #CAPACITY_TIMEOUT} has elapsed. */
+    private boolean haveNodesReported(ClusterStore manager, Set<String> missing) throws IOException {
+        return host.nanoClock().getAsLong() - activeSince > CAPACITY_TIMEOUT.toNanos()
+                || manager.read(state -> state.nodes().stream()
+                        .filter(each -> each.level() >= ClusterState.TASKS_LEVEL)
+                        .allMatch(each -> missing.contains(each.id())
+                                || state.capacities().containsKey(each.id())));
+    }
+
+    private void logPending(ClusterStore manager, Step step) throws IOException {
+        for (Map.Entry<String, String> each : step.waiting().entrySet()) {
+            if (!each.getValue().equals(waiting.get(each.getKey()))
+                    && !step.errors().containsKey(each.getKey())) {
+                log.accept("service " + name(manager, each.getKey()) + ": " + each.getValue());
+            }
+        }
+        waiting = step.waiting();
+    }
+
+    private static String name(ClusterStore manager, String service) throws IOException {
+        return manager.read(state -> state.service(service))
+                .map(ServiceEntry::name)
+                .orElse(service);
+    }
+
+    @Override
+    public void close() {
+        lost.close();
+        thread.interrupt();
+    }
+}

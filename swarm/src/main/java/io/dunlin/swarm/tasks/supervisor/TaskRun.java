@@ -1,0 +1,244 @@
+package io.dunlin.swarm.tasks.supervisor;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.TaskDetails.Health;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.lb.Readiness;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.readiness.ServicePorts;
+import io.dunlin.swarm.readiness.TaskHealth;
+import io.dunlin.swarm.tasks.AgentEnvironment;
+import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.swarm.tasks.Wakeup;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Follows a single execution of a task, from start to exit:
+ * <ol>
+ *   <li>Register the task as a backend in each of its networks. It is listed in DNS, but receives no traffic.
+ *   <li>Once it listens on one of its service's ports and passes its health checks, give it traffic and report it as
+ *       running.
+ *   <li>Keep following its ports, its health and its networks, until it exits, is unhealthy, or is asked to stop.
+ *   <li>If it was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close.
+ * </ol>
+ *
+ * <p>Confined to the supervisor's thread.
+ */
+final class TaskRun {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration STEADY_POLL_INTERVAL = Duration.ofSeconds(2);
+
+    /** If a task takes longer than this to start, its status message reports what it is waiting for. */
+    private static final Duration SLOW_START = Duration.ofSeconds(5);
+
+    /**
+     * The startup timeout, to which the time that the health checks need is added. A task that is not ready by then is
+     * reported as failed, although it may still become ready later.
+     */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The time allowed for a change of a backend's state to propagate to all nodes. */
+    private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
+
+    /** The maximum drain timeout that a network accepts. */
+    private static final Duration MAX_DRAIN = Duration.ofHours(24);
+
+    private static final String AWAITING_HEALTH = "waiting for the health check to pass";
+
+    private final Context context;
+    private final RunningTask task;
+    private final CompletableFuture<Integer> ended;
+    private final boolean isAdopted;
+    private final String restarts;
+    private final long startedAt;
+    private boolean hasAttached;
+    private boolean hasListened;
+    private boolean hasServed;
+
+    /**
+     * What all runs of a task share.
+     *
+     * @param ports supplies the service's current ports
+     * @param wakeup is woken when the ports change or the task is asked to stop
+     */
+    record Context(
+            TaskSpec spec,
+            Supplier<ServicePorts> ports,
+            BooleanSupplier isStopRequested,
+            TaskAttachments attachments,
+            TaskStatus status,
+            Wakeup wakeup,
+            AgentEnvironment environment) {
+        Host host() {
+            return environment.host();
+        }
+    }
+
+    /**
+     * Prepares to follow a task that has just been started or adopted.
+     *
+     * @param restarts a status message that describes earlier failures, or an empty string
+     */
+    TaskRun(Context context, RunningTask task, boolean isAdopted, String restarts) {
+        this.context = context;
+        this.task = task;
+        this.ended = task.ended();
+        this.isAdopted = isAdopted;
+        this.restarts = restarts;
+        this.startedAt = context.host().nanoClock().getAsLong();
+    }
+
+    /** Blocks until the task has exited, or receives no more traffic and must be stopped. */
+    RunResult watch() throws InterruptedException {
+        Wakeup wakeup = context.wakeup();
+        var _ = ended.whenComplete((_, _) -> wakeup.wake());
+        try (var health = new TaskHealth(
+                context.spec(),
+                task,
+                isAdopted,
+                context.host(),
+                context.environment().threads(),
+                wakeup::wake)) {
+            while (!ended.isDone() && !context.isStopRequested().getAsBoolean()) {
+                wakeup.requireOpen();
+                TaskHealth.Verdict verdict = health.verdict();
+                if (verdict.isFatal()) {
+                    return withdrawUnhealthy(verdict);
+                }
+                wakeup.sleep(update(health));
+            }
+        }
+        if (!ended.isDone()) {
+            drain();
+        }
+        if (!ended.isDone()) {
+            return new RunResult.Stopped();
+        }
+        context.attachments().drain(PROPAGATION_DELAY); // Its last responses may still be in flight.
+        context.status().setHealth(Health.NONE);
+        return ended.handle((code, error) -> error == null
+                        ? (RunResult) new RunResult.Exited(code)
+                        : new RunResult.Failed("cannot monitor the task: " + error))
+                .join();
+    }
+
+    /** Updates the task's backends and status once, and returns the time until the next update. */
+    private Duration update(TaskHealth health) {
+        ServicePorts ports = context.ports().get();
+        ServicePorts.Scan scan = ports.scan(task);
+        if (ended.isDone()) {
+            return POLL_INTERVAL; // The ports are closed because the task has exited.
+        }
+        hasListened |= scan.isListening();
+        Optional<String> unattached = hasAttached ? Optional.empty() : register(Readiness.STARTING);
+        hasAttached = unattached.isEmpty();
+        if (hasAttached && (hasListened || isStartPeriodOver())) {
+            health.setPortCheck(ports.check(), hasServed, context.attachments()::probe);
+        }
+        TaskHealth.Verdict verdict = health.verdict();
+        context.status().setHealth(verdict.health());
+        Optional<String> obstacle = unattached.or(() -> hasServed || scan.isListening()
+                ? healthObstacle(verdict)
+                : Optional.of("waiting for the task to listen on " + scan.describeClosed()));
+        if (obstacle.isEmpty()) {
+            hasServed = true;
+            reportRunning(scan, verdict, register(Readiness.except(scan.closed())));
+        } else {
+            if (hasAttached) {
+                var _ = register(verdict.health() == Health.UNHEALTHY ? Readiness.UNHEALTHY : Readiness.STARTING);
+            }
+            reportWaiting(obstacle.get(), verdict, health.verdictTime());
+        }
+        boolean isSettled = hasAttached && scan.isListening() && scan.closed().isEmpty();
+        if (isSettled || hasRunFor(START_TIMEOUT)) {
+            return STEADY_POLL_INTERVAL;
+        }
+        return hasRunFor(SLOW_START) ? SLOW_POLL_INTERVAL : POLL_INTERVAL;
+    }
+
+    private Optional<String> register(Readiness readiness) {
+        // A runner may attach a new task asynchronously, so a missing endpoint is not replaced at first.
+        return context.attachments().register(task, readiness, hasAttached || hasRunFor(SLOW_START));
+    }
+
+    private boolean isStartPeriodOver() {
+        return context.spec()
+                .get(TaskOption.HEALTH_START_PERIOD)
+                .filter(period -> period.isPositive() && hasRunFor(period))
+                .isPresent();
+    }
+
+    private static Optional<String> healthObstacle(TaskHealth.Verdict verdict) {
+        String output = verdict.output().isEmpty() ? "" : ": " + verdict.output();
+        return switch (verdict.health()) {
+            case NONE, HEALTHY -> Optional.empty();
+            case STARTING -> Optional.of(AWAITING_HEALTH + output);
+            case UNHEALTHY -> Optional.of("unhealthy" + output);
+        };
+    }
+
+    private void reportRunning(ServicePorts.Scan scan, TaskHealth.Verdict verdict, Optional<String> networkProblem) {
+        String closed = scan.closed().isEmpty() ? "" : "not listening on " + scan.describeClosed();
+        String text = Stream.of(
+                        restarts, closed, verdict.isUnknown() ? verdict.output() : "", networkProblem.orElse(""))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        context.status().report(TaskPhase.RUNNING, text);
+    }
+
+    /** Reports a slow start. Nothing is reported at first, so that an adopted task stays in its earlier phase. */
+    private void reportWaiting(String obstacle, TaskHealth.Verdict verdict, Duration verdictTime) {
+        if (hasServed || hasRunFor(START_TIMEOUT.plus(verdictTime))) {
+            context.status().report(TaskPhase.FAILED, obstacle);
+        } else if (hasRunFor(SLOW_START)) {
+            // A probe's output may differ each time, and every report is a Raft log entry. Show it only on failure.
+            boolean hidesOutput = obstacle.startsWith(AWAITING_HEALTH) && !verdict.isUnknown();
+            context.status().report(TaskPhase.STARTING, hidesOutput ? AWAITING_HEALTH : obstacle);
+        }
+    }
+
+    private boolean hasRunFor(Duration time) {
+        return Duration.ofNanos(context.host().nanoClock().getAsLong() - startedAt)
+                        .compareTo(time)
+                > 0;
+    }
+
+    private RunResult withdrawUnhealthy(TaskHealth.Verdict verdict) {
+        String reason = healthObstacle(verdict).orElseThrow();
+        context.attachments().withdraw();
+        context.status().setHealth(Health.UNHEALTHY);
+        context.status().report(TaskPhase.FAILED, reason);
+        return new RunResult.Failed(reason);
+    }
+
+    /**
+     * Drains the task. First waits until all nodes have stopped sending it new connections, and then until its open
+     * connections have closed.
+     */
+    private void drain() throws InterruptedException {
+        Duration grace = context.spec().stopGrace();
+        if (grace.isZero() || !hasServed) {
+            return;
+        }
+        Host host = context.host();
+        // Connections survive the second grace period too, in which the signaled task finishes its requests.
+        context.attachments()
+                .drain(Collections.min(List.of(grace.multipliedBy(2).plus(PROPAGATION_DELAY), MAX_DRAIN)));
+        long end = host.nanoClock().getAsLong() + grace.toNanos();
+        host.pause().sleep(Collections.min(List.of(grace, PROPAGATION_DELAY)));
+        while (!task.isIdle() && !ended.isDone() && host.nanoClock().getAsLong() - end < 0) {
+            host.pause().sleep(POLL_INTERVAL);
+        }
+    }
+}

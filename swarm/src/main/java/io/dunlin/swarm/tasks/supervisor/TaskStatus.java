@@ -1,0 +1,70 @@
+package io.dunlin.swarm.tasks.supervisor;
+
+import io.dunlin.cluster.state.TaskDetails;
+import io.dunlin.cluster.state.TaskDetails.Health;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.tasks.TaskReports;
+import java.util.OptionalInt;
+
+/** The status of one task, which is reported to the managers whenever it changes. Thread-safe. */
+final class TaskStatus {
+    private final String task;
+    private final TaskReports reports;
+
+    // The following fields are guarded by this.
+    private int failures;
+    private Health health = Health.NONE;
+    private OptionalInt exitCode = OptionalInt.empty();
+    private Report last = new Report(TaskPhase.ASSIGNED, "", TaskDetails.NONE);
+
+    private record Report(TaskPhase phase, String text, TaskDetails details) {}
+
+    /**
+     * Creates the status of a task.
+     *
+     * @param failures the number of failures that the managers already know of
+     */
+    TaskStatus(String task, int failures, TaskReports reports) {
+        this.task = task;
+        this.failures = failures;
+        this.reports = reports;
+    }
+
+    /** Sets the health for the following reports. */
+    synchronized void setHealth(Health now) {
+        health = now;
+    }
+
+    /** Sets the exit code for the following reports. */
+    synchronized void setExitCode(OptionalInt code) {
+        exitCode = code;
+    }
+
+    synchronized void countFailure() {
+        failures = Math.clamp(failures + 1L, 0, Integer.MAX_VALUE);
+    }
+
+    /** Reports a phase. A task that is stopping never becomes active again, and a complete one can only end. */
+    synchronized void report(TaskPhase phase, String text) {
+        boolean isActive = phase == TaskPhase.STARTING || phase == TaskPhase.RUNNING || phase == TaskPhase.FAILED;
+        var next = new Report(phase, text, new TaskDetails(failures, health, exitCode));
+        boolean isAllowed = switch (last.phase()) {
+            case ASSIGNED, STARTING, RUNNING, FAILED -> true;
+            case ENDING -> !isActive;
+            case COMPLETE -> phase == TaskPhase.ENDED;
+            case ENDED -> false;
+        };
+        if (next.equals(last) || !isAllowed) {
+            return;
+        }
+        last = next;
+        resend();
+    }
+
+    /** Sends the last report again. */
+    synchronized void resend() {
+        if (last.phase() != TaskPhase.ASSIGNED) {
+            reports.report(task, last.phase(), last.text(), last.details());
+        }
+    }
+}

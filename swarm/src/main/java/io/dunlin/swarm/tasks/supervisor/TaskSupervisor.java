@@ -1,0 +1,423 @@
+package io.dunlin.swarm.tasks.supervisor;
+
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.TaskDetails.Health;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.readiness.ServicePorts;
+import io.dunlin.swarm.tasks.AgentEnvironment;
+import io.dunlin.swarm.tasks.Assignment;
+import io.dunlin.swarm.tasks.SecretCache;
+import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.swarm.tasks.TaskReports;
+import io.dunlin.swarm.tasks.Wakeup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs one task on this node until it is complete or is asked to stop, on its own thread:
+ * <ol>
+ *   <li>Adopt the task if it may exist already. Otherwise, start it.
+ *   <li>Follow it with a {@link TaskRun}, and clean up after it.
+ *   <li>If the {@link RestartPolicy} allows it, wait and return to step 1. Otherwise, report the task as complete.
+ * </ol>
+ *
+ * <p>Two rules keep a task from running too often, whenever the node crashes. A task that runs only once is started
+ * after its {@code STARTING} report has come back in the node's stored assignments, and a later agent that finds that
+ * record only adopts it. A task that has exited for good is cleaned up after its {@code COMPLETE} report has come back,
+ * so that until then a later agent can still read its exit code.
+ */
+public final class TaskSupervisor {
+    private static final Duration STOP_RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POSTPONE_STEP = Duration.ofSeconds(1);
+    private static final int MAX_POSTPONE_STEPS = 5;
+    private static final Duration INDEFINITELY = Duration.ofDays(1);
+
+    /** How long after the node's start a failure to adopt a task is blamed on the node rather than on the task. */
+    private static final Duration ADOPTION_GRACE = Duration.ofMinutes(1);
+
+    /** How long a shutdown waits for the managers to record a task's result. */
+    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The maximum number of attempts to stop a task during host shutdown. */
+    private static final int MAX_STOP_ATTEMPTS = 3;
+
+    private static final int NO_SUCH_PROGRAM = 127;
+
+    private final Assignment assignment;
+    private final TaskRunner runner;
+    private final AgentEnvironment environment;
+    private final TaskAttachments attachments;
+    private final TaskExecution execution;
+    private final TaskReports reports;
+    private final TaskStatus status;
+    private final Wakeup wakeup;
+    private final Thread thread;
+    private final long createdAt;
+
+    private volatile ServicePorts ports = ServicePorts.NONE;
+    private volatile boolean isViewExtended;
+    private volatile boolean isStartRecorded;
+    private volatile boolean isResultRecorded;
+    private volatile boolean isLost;
+    private volatile boolean isUnwanted;
+    private volatile boolean isShuttingDown;
+
+    // The following fields are confined to the supervisor's thread.
+    private final RestartPolicy policy;
+    private final CrashLoop crashes = new CrashLoop();
+    private boolean isComplete;
+    private boolean hasStarted;
+    private int postponements;
+
+    /** Why the last run has ended, unless it was stopped. It stays with the task in the service's history. */
+    private String lastResult = "";
+
+    /**
+     * Creates the supervisor, which does nothing until {@link #start} is called.
+     *
+     * @param onAbandoned called if the supervisor ends without knowing that its task has stopped
+     */
+    public TaskSupervisor(
+            Assignment assignment,
+            TaskRunner runner,
+            SecretCache secrets,
+            TaskReports reports,
+            AgentEnvironment environment,
+            Runnable onAbandoned) {
+        this.assignment = assignment;
+        this.runner = runner;
+        this.environment = environment;
+        this.attachments = environment.attachments().apply(assignment);
+        this.execution = new TaskExecution(assignment, runner, attachments, secrets);
+        this.reports = reports;
+        this.status = new TaskStatus(assignment.id(), assignment.failures(), reports);
+        this.wakeup = new Wakeup(environment.host());
+        this.createdAt = environment.now();
+        this.policy = new RestartPolicy(assignment, createdAt);
+        this.thread = environment.newThread("dunlin-task-" + assignment.id(), () -> run(onAbandoned));
+    }
+
+    public String kind() {
+        return runner.kind();
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Returns whether the task was not found. It may still be running if its runner does not implement adoption. */
+    public boolean isLost() {
+        return isLost;
+    }
+
+    public boolean isAlive() {
+        return thread.isAlive();
+    }
+
+    /** Applies the task's entry in the node's latest assignments, and its service's current ports. */
+    public void update(NodeView view, NodeView.Task task, ServicePorts now) {
+        boolean isStarted = task.isStarted() || !view.isExtended(); // Earlier formats do not record a start.
+        if (view.isExtended() && !isViewExtended) {
+            status.resend(); // The managers have dropped the details of earlier reports.
+        }
+        isViewExtended = view.isExtended();
+        if (!task.isWanted()) {
+            stop();
+        } else if (isStarted != isStartRecorded || task.isComplete() != isResultRecorded || !now.equals(ports)) {
+            ports = now;
+            isStartRecorded = isStarted;
+            isResultRecorded = task.isComplete();
+            wakeup.wake();
+        }
+    }
+
+    /** Tells the supervisor during a shutdown whether its result is recorded, and whether its task is still wanted. */
+    public void updateResult(NodeView view) {
+        for (NodeView.Task task : view.tasks().orElse(List.of())) {
+            if (task.id().equals(assignment.id())) {
+                if (!task.isWanted()) {
+                    stop();
+                }
+                isResultRecorded = task.isComplete();
+                wakeup.wake();
+            }
+        }
+    }
+
+    /** Asks the task to stop, without waiting for it. */
+    public synchronized void stop() {
+        if (!isUnwanted) {
+            requestStop(() -> isUnwanted = true);
+        }
+    }
+
+    /**
+     * Stops the task for a host shutdown. A task that must not run again is reported as complete rather than as
+     * stopped, so that the managers do not replace it.
+     */
+    public synchronized void stopForShutdown() {
+        requestStop(() -> isShuttingDown = true);
+    }
+
+    /** Stops the task for a node that leaves its swarm, and so cannot wait for the managers. */
+    public synchronized void stopForLeaving() {
+        stopForShutdown();
+        stop();
+    }
+
+    private void requestStop(Runnable mark) {
+        if (!isStopRequested()) {
+            status.report(TaskPhase.ENDING, "");
+        }
+        mark.run();
+        execution.cancel();
+        wakeup.wake();
+    }
+
+    private boolean isStopRequested() {
+        return isUnwanted || isShuttingDown;
+    }
+
+    /** Stops supervising the task but leaves it running. */
+    public void release() {
+        wakeup.close();
+        thread.interrupt();
+    }
+
+    public void join() throws InterruptedException {
+        thread.join();
+    }
+
+    // ------------------------------------------------------------------ the supervisor's thread
+
+    private void run(Runnable onAbandoned) {
+        try {
+            if (!supervise()) {
+                onAbandoned.run();
+            }
+        } catch (InterruptedException _) {
+            // The supervisor was released, or the host is shutting down and the task could not be stopped.
+        } catch (RuntimeException | Error e) {
+            log("cannot be supervised: " + FailureLog.describe(e));
+            onAbandoned.run();
+        }
+    }
+
+    /** Returns whether the task is known to have stopped. */
+    private boolean supervise() throws InterruptedException {
+        while (!isStopRequested() && !isComplete) {
+            runOnce();
+        }
+        if (isShuttingDown && policy.runsOnce() && !isComplete) {
+            status.countFailure();
+            complete("stopped because its node was shut down", new RunResult.Stopped());
+        }
+        boolean hasStopped = stopLeftover();
+        leaveNetworks();
+        await(this::isStopRequested, Optional.empty());
+        if (hasStopped && (isUnwanted || !isComplete)) {
+            status.report(TaskPhase.ENDED, lastResult);
+            environment.log().accept("a task of service " + assignment.service() + " has stopped on this node");
+        }
+        return hasStopped;
+    }
+
+    private void runOnce() throws InterruptedException {
+        long begin = environment.now();
+        RunResult result = execute();
+        wakeup.requireOpen(); // After a release, errors come from the closed node and say nothing about the task.
+        Duration uptime = Duration.ofNanos(environment.now() - begin);
+        status.setExitCode(result.exitCode());
+        postponements = result instanceof RunResult.Postponed ? Math.min(postponements + 1, MAX_POSTPONE_STEPS) : 0;
+        switch (result) {
+            case RunResult.Stopped() -> {
+                end();
+                status.setHealth(Health.NONE);
+            }
+            case RunResult.Postponed(String reason) -> {
+                status.report(TaskPhase.STARTING, reason);
+                await(this::isStopRequested, Optional.of(POSTPONE_STEP.multipliedBy(postponements)));
+            }
+            case RunResult.Exited(int code) when code == 0 && policy.completes() -> complete("exit code 0", result);
+            case RunResult.Exited(int code) -> fail(describe(code), result, uptime);
+            case RunResult.Failed(String reason) -> fail(reason, result, uptime);
+            case RunResult.NotStarted(String reason) -> fail(reason, result, uptime);
+        }
+    }
+
+    private String describe(int code) {
+        boolean isMissing = code == NO_SUCH_PROGRAM && runner.kind().equals(TaskSpec.PROGRAM);
+        return (policy.runsOnce() ? "exit code " : "ended with exit code ")
+                + code
+                + (isMissing ? " (program not found on this node)" : "");
+    }
+
+    /** Adopts or starts the task, and follows it until it has to be cleaned up. */
+    private RunResult execute() throws InterruptedException {
+        Optional<RunningTask> task;
+        boolean isAdopted;
+        try {
+            task = execution.adopt();
+            isAdopted = task.isPresent() && !hasStarted;
+            if (task.isEmpty() && policy.runsOnce() && assignment.origin() == Assignment.Origin.STARTED) {
+                isLost = true;
+                return new RunResult.Failed("lost when its node restarted");
+            }
+            task = task.isPresent() ? task : launch();
+        } catch (IOException | RuntimeException e) {
+            return classify(e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
+        }
+        if (task.isEmpty()) {
+            return new RunResult.Stopped();
+        }
+        hasStarted = true;
+        lastResult = "";
+        var context = new TaskRun.Context(
+                assignment.spec(), () -> ports, this::isStopRequested, attachments, status, wakeup, environment);
+        try {
+            return new TaskRun(context, task.get(), isAdopted, crashes.describe()).watch();
+        } catch (RuntimeException e) {
+            return new RunResult.Failed("cannot monitor the task: " + FailureLog.describe(e));
+        }
+    }
+
+    private Optional<RunningTask> launch() throws IOException, InterruptedException {
+        hasStarted = true;
+        status.setHealth(Health.NONE);
+        if (postponements == 0) {
+            status.report(TaskPhase.STARTING, "");
+        }
+        await(() -> !policy.runsOnce() || isStartRecorded || isStopRequested(), Optional.empty());
+        return execution.start();
+    }
+
+    /**
+     * Decides whether a failure to adopt or start the task counts against it. It does not while the runner or the
+     * managers are unavailable, because an outage would otherwise use up the restart attempts of every task.
+     */
+    private RunResult classify(String error) throws InterruptedException {
+        wakeup.requireOpen();
+        if (isStopRequested()) {
+            return new RunResult.Stopped();
+        }
+        Optional<String> outage = runner.waitsFor();
+        if (outage.isPresent()) {
+            return new RunResult.Postponed(outage.get());
+        }
+        boolean isEarly = environment.now() - createdAt < ADOPTION_GRACE.toNanos();
+        return !reports.areManagersAvailable() || !hasStarted && isEarly
+                ? new RunResult.Postponed(error)
+                : new RunResult.NotStarted(error);
+    }
+
+    private void fail(String reason, RunResult result, Duration uptime) throws InterruptedException {
+        status.countFailure();
+        lastResult = reason;
+        if (policy.runsOnce() && !(result instanceof RunResult.NotStarted)) {
+            complete(reason, result);
+            return;
+        }
+        Optional<Duration> delay = policy.nextAttempt(environment.now(), uptime);
+        if (delay.isEmpty()) {
+            complete(reason + "; not restarted: the limit of " + policy.maxAttempts() + " restarts is reached", result);
+            return;
+        }
+        end();
+        crashes.failed(uptime, reason);
+        status.report(
+                TaskPhase.FAILED, reason + "; restarting in " + delay.get().toMillis() + " ms");
+        await(this::isStopRequested, delay);
+    }
+
+    private void complete(String text, RunResult result) throws InterruptedException {
+        lastResult = text;
+        isComplete = true;
+        boolean hasExited = result instanceof RunResult.Exited;
+        if (!hasExited) {
+            end();
+        }
+        status.report(TaskPhase.COMPLETE, text);
+        await(() -> isResultRecorded || isStopRequested(), Optional.empty());
+        await(() -> isResultRecorded || isUnwanted, Optional.of(RESULT_TIMEOUT));
+        if (hasExited && !isResultRecorded && !isUnwanted) {
+            throw new InterruptedException("the next agent reports the result");
+        }
+        end();
+    }
+
+    /**
+     * Stops a task that may exist without a handle. Returns false if the runner cannot confirm that it has stopped. A
+     * runner need not implement adoption, so an empty result proves nothing about an inherited task.
+     */
+    private boolean stopLeftover() throws InterruptedException {
+        try {
+            boolean isFound = execution.adopt().isPresent();
+            end();
+            return isFound || hasStarted || !assignment.isInherited();
+        } catch (IOException | RuntimeException e) {
+            wakeup.requireOpen();
+            log("cannot be stopped gracefully: " + FailureLog.describe(e));
+            return false;
+        }
+    }
+
+    /**
+     * Stops the task, retrying until that succeeds. A task must not be reported as stopped while it is still running,
+     * because the managers would start it again on another node.
+     */
+    private void end() throws InterruptedException {
+        for (int tries = 1; ; tries++) {
+            wakeup.requireOpen();
+            try {
+                execution.end();
+                return;
+            } catch (IOException | RuntimeException e) {
+                wakeup.requireOpen();
+                if (tries == 1) {
+                    log("cannot be stopped: " + FailureLog.describe(e));
+                }
+                if (isShuttingDown && tries >= MAX_STOP_ATTEMPTS) {
+                    throw new InterruptedException("the task is still running");
+                }
+                status.report(
+                        isStopRequested() ? TaskPhase.ENDING : TaskPhase.FAILED,
+                        "cannot stop the task: " + e.getMessage());
+                environment.host().pause().sleep(STOP_RETRY_INTERVAL);
+            }
+        }
+    }
+
+    private void leaveNetworks() throws InterruptedException {
+        try {
+            attachments.leave();
+        } catch (RuntimeException e) {
+            wakeup.requireOpen();
+            log("cannot leave its networks: " + FailureLog.describe(e));
+        }
+    }
+
+    /** Waits until the condition holds or the timeout expires. */
+    private void await(BooleanSupplier condition, Optional<Duration> timeout) throws InterruptedException {
+        long begin = environment.now();
+        wakeup.requireOpen();
+        while (!condition.getAsBoolean()) {
+            Duration left = timeout.map(time -> time.minusNanos(environment.now() - begin))
+                    .orElse(INDEFINITELY);
+            if (!left.isPositive()) {
+                return;
+            }
+            wakeup.sleep(left);
+        }
+    }
+
+    private void log(String predicate) {
+        environment.log().accept("task " + assignment.name() + " " + predicate);
+    }
+}

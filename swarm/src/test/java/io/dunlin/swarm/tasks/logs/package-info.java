@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.tasks.logs;
+
+import org.jspecify.annotations.NullMarked;
