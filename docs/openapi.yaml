@@ -764,6 +764,7 @@ components:
         failures: {type: integer}
         exitCode: {type: integer, description: "Null if the task has not exited"}
         upToDate: {type: boolean}
+        result: {type: string, enum: [complete, failed, shutdown], description: "Null if the task has not finished"}
     LogSources:
       type: object
       properties:

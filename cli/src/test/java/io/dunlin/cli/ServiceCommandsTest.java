@@ -113,6 +113,8 @@ class ServiceCommandsTest {
                 Objects.requireNonNull(node.swarm().service(null, "web").spec().health());
         assertThat(check.interval()).isEqualTo(Duration.ofMillis(500));
         assertThat(check.retries()).isEqualTo(5);
+        node.ok("service update --health-interval '' --health-timeout '' --health-retries '' web");
+        assertThat(node.swarm().service(null, "web").spec().health()).isEqualTo(HealthCheck.parse("tcp:80"));
         assertThat(node.run("service create --name other --replicas 0 box").err())
                 .startsWith("service other joined network back");
     }

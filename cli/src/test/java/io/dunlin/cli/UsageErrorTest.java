@@ -23,7 +23,7 @@ class UsageErrorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             stat                         | unknown command "stat": did you mean "stats"? (see overlay-node --help
-            version                      | unknown command "version": did you mean "--version"? (see overlay-node --help
+            service version              | unknown command "version": did you mean "--version"? (see overlay-node service --help
             fly                          | unknown command "fly" (see overlay-node --help
             service creat web            | unknown command "creat": did you mean "create"? (see overlay-node service --help
             service help                 | unknown command "help": did you mean "--help"? (see overlay-node service --help

@@ -37,7 +37,7 @@ public final class PolicyFlags {
     @Spec
     void declare(CommandSpec mixin) {
         add("parallelism", Integer.class, "COUNT", "how many tasks each %s replaces at a time; 0 means all.", "1");
-        add("delay", String.class, "TIME", "how long a new task must run before the %s goes on.", "0s");
+        add("delay", String.class, "TIME", "how long a new task must run before the %s continues.", "0s");
         add(
                 "order",
                 String.class,

@@ -46,7 +46,7 @@ class ConvergenceTest {
     }
 
     private static Task task(String id, String state, int failures) {
-        return new Task(id, "web.1", "web", "n", "box", state, 0, "", 1, "", failures, null, true);
+        return new Task(id, "web.1", "web", "n", "box", state, 0, "", 1, "", failures, null, true, null);
     }
 
     private Verdict at(int seconds, Task... tasks) {
@@ -96,6 +96,13 @@ class ConvergenceTest {
         assertThat(at(1, task("a", "failed", 5))).isInstanceOf(Waiting.class);
         updateIs("completed", "now");
         assertThat(at(2, task("a", "failed", 5))).isInstanceOf(Failed.class);
+    }
+
+    @Test
+    void aTaskThatHasFailedWithoutAnExitCodeIsNotRunning() {
+        convergence = new Convergence(Goal.UPDATE, service());
+        var dead = new Task("a", "web.1", "web", "n", "box", "complete", 0, "no such image", 1, "", 1, null, true, "failed");
+        assertThat(at(0, dead)).isEqualTo(new Failed("task web.1 has failed and is not restarted: no such image"));
     }
 
     @Test

@@ -70,6 +70,9 @@ class TaskChangeTest {
             'image':'a','stopSignal':'STOPP'          | signal STOPP
             'image':'a','replicas':-1                 | must not be negative: -1
             'image':'a','everyNode':true,'replicas':1 | replica count of a global service
+            'image':'a','rollbackPolicy':{'pause':'9223372036854775807s'} | the rollback delay of
+            'image':'a','options':{'colour':['red']}  | unknown task option "colour": expected one of
+            'image':'a','options':{'log-opt':'hunter2'} | for "options": expected an object whose values are arrays
             'image':'a','replica':1                   | unknown field "replica": expected one of
             """)
     void rejectsInvalidOptions(String tasks, String reason) {

@@ -37,6 +37,7 @@ public record TasksReply(
      * @param failures how often the task has failed on its node
      * @param exitCode the exit code of the task's last run, or null if it has not exited
      * @param upToDate whether the task has its service's current specification
+     * @param result {@code complete}, {@code failed} or {@code shutdown}, or null if the task has not finished
      */
     public record Task(
             String id,
@@ -51,8 +52,8 @@ public record TasksReply(
             @JsonSetter(nulls = Nulls.AS_EMPTY) String health,
             int failures,
             @Nullable Integer exitCode,
-            boolean upToDate) {
-        /** Describes a current task. One that has failed and is not restarted is complete, with a non-zero exit code. */
+            boolean upToDate, @Nullable String result) {
+        /** Describes a current task. One that has failed and is not restarted is complete, and its result is a failure. */
         public static Task of(SwarmTask task) {
             return of(task, task.state());
         }
@@ -76,7 +77,7 @@ public record TasksReply(
                     task.health() == SwarmTask.Health.NONE ? "" : text(task.health()),
                     task.failures(),
                     task.exitCode().isPresent() ? task.exitCode().getAsInt() : null,
-                    task.isUpToDate());
+                    task.isUpToDate(), task.result().map(Task::text).orElse(null));
         }
 
         /** Returns whether the task is in the given state. */
@@ -84,9 +85,9 @@ public record TasksReply(
             return state.equals(text(other));
         }
 
-        /** Returns whether the task has exited with an error and is not restarted. */
+        /** Returns whether the task has ended without success and is not restarted. */
         public boolean hasFailedForGood() {
-            return is(SwarmTask.State.COMPLETE) && exitCode != null && exitCode != 0;
+            return is(SwarmTask.State.COMPLETE) && result != null && !result.equals(text(SwarmTask.Result.COMPLETE));
         }
 
         private static String text(Enum<?> value) {

@@ -76,20 +76,31 @@ public record ServiceChange(
             return withTasks(service, change);
         }
         TaskOptionChange options = change.optionChange();
-        for (Duration interval : options.values(HEALTH_INTERVAL)) {
-            check = check.interval(interval);
-        }
-        for (Duration timeout : options.values(HEALTH_TIMEOUT)) {
-            check = check.timeout(timeout);
-        }
-        for (int retries : options.values(HEALTH_RETRIES)) {
-            check = check.retries(retries);
-        }
-        ServiceDefinition checked = service.spec(service.spec().health(check));
+        ServiceDefinition checked = service.spec(service.spec().health(withTiming(check, options)));
         boolean hasCommand = !options.values(HEALTH_CMD).isEmpty()
                 || service.tasks().flatMap(spec -> spec.get(HEALTH_CMD)).isPresent();
         TaskChange rest = hasCommand ? change : change.withoutHealthTiming();
         return rest.equals(TaskChange.NONE) ? checked : withTasks(checked, rest);
+    }
+
+    /** Changes the timing of a TCP or UDP check. Removing an option restores its default. */
+    private static HealthCheck withTiming(HealthCheck before, TaskOptionChange options) {
+        HealthCheck defaults = HealthCheck.parse(before.text());
+        HealthCheck check = options.removes(HEALTH_INTERVAL) ? before.interval(defaults.interval()) : before;
+        for (Duration interval : options.values(HEALTH_INTERVAL)) {
+            check = check.interval(interval);
+        }
+        if (options.removes(HEALTH_TIMEOUT)) { // The default timeout depends on the interval.
+            check = check.timeout(defaults.interval(check.interval()).timeout());
+        }
+        for (Duration timeout : options.values(HEALTH_TIMEOUT)) {
+            check = check.timeout(timeout);
+        }
+        check = options.removes(HEALTH_RETRIES) ? check.retries(defaults.retries()) : check;
+        for (int retries : options.values(HEALTH_RETRIES)) {
+            check = check.retries(retries);
+        }
+        return check;
     }
 
     private static ServiceDefinition withTasks(ServiceDefinition service, TaskChange change) {

@@ -53,7 +53,7 @@ public record TaskChange(
                 null);
     }
 
-    /** Returns a copy that does not set the health interval, timeout and retries of the tasks. */
+    /** Returns a copy that does not change the health interval, timeout and retries of the tasks. */
     TaskChange withoutHealthTiming() {
         TaskOptionChange rest = optionChange.except(HEALTH_TIMING);
         return new TaskChange(workload, inputs, process, placement, rollout, rest, rollbackPolicy);

@@ -29,11 +29,20 @@ public record TaskOptionChange(
                 .toList();
     }
 
-    /** Returns a copy that does not set the given options. */
+    /** Returns whether this change removes an option. */
+    boolean removes(TaskOption<?> option) {
+        return withoutOptions.containsKey(option.name());
+    }
+
+    /** Returns a copy that leaves the given options unchanged. */
     TaskOptionChange except(List<TaskOption<?>> others) {
-        var rest = new HashMap<>(options);
-        others.forEach(option -> rest.remove(option.name()));
-        return new TaskOptionChange(rest, withoutOptions);
+        var set = new HashMap<>(options);
+        var removed = new HashMap<>(withoutOptions);
+        for (TaskOption<?> option : others) {
+            set.remove(option.name());
+            removed.remove(option.name());
+        }
+        return new TaskOptionChange(set, removed);
     }
 
     TaskSpec applyTo(TaskSpec before) {

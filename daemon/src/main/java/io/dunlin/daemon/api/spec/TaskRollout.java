@@ -1,5 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
+import java.time.Duration;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
@@ -33,7 +35,7 @@ public record TaskRollout(
      */
     UpdatePolicy applyTo(UpdatePolicy before, String purpose) {
         UpdatePolicy policy = atATime == null ? before : before.parallelism(atATime);
-        policy = pause == null ? policy : policy.delay(Quantities.duration(pause));
+        policy = pause == null ? policy : policy.delay(delay(pause, purpose));
         policy = monitor == null ? policy : policy.monitor(Quantities.duration(monitor));
         policy = maxFailureRatio == null ? policy : policy.maxFailureRatio(Quantities.ratio(maxFailureRatio));
         if (order != null) {
@@ -45,6 +47,15 @@ public record TaskRollout(
             policy = policy.failureAction(FailureAction.valueOf(chosen.toUpperCase(Locale.ROOT)));
         }
         return policy;
+    }
+
+    private static Duration delay(String text, String purpose) {
+        Duration delay = Quantities.duration(text);
+        if (delay.compareTo(Durations.MAX) > 0) {
+            throw new BadInput("the " + purpose + " delay of " + delay.toHours() + "h is too long: the maximum is "
+                    + Durations.format(Durations.MAX));
+        }
+        return delay;
     }
 
     /** Returns the allowed value that equals the given one, ignoring case. */
