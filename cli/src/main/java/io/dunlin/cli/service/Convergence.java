@@ -136,7 +136,8 @@ public final class Convergence {
         return active.stream()
                 .filter(task -> task.upToDate() && task.hasFailedForGood())
                 .findFirst()
-                .map(task -> "task " + task.name() + " has failed and is not restarted" + (task.why().isEmpty() ? "" : ": " + task.why()))
+                .map(task -> "task " + task.name() + " has failed and is not restarted"
+                        + (task.why().isEmpty() ? "" : ": " + task.why()))
                 .or(() -> failures.reaching(failureLimit(service)));
     }
 

@@ -102,8 +102,10 @@ public record ServiceWatch(ControlClient node, ProgressDisplay display) {
             lines.add(reply.waitsFor());
         }
         reply.tasks().stream()
-                .sorted(Comparator.comparing(task -> task.is(State.RUNNING) || task.is(State.COMPLETE) && !task.hasFailedForGood()))
-                .forEach(task -> lines.add(task.name() + " on " + task.node() + ": " + (task.hasFailedForGood() ? "failed" : task.state())
+                .sorted(Comparator.comparing(
+                        task -> task.is(State.RUNNING) || task.is(State.COMPLETE) && !task.hasFailedForGood()))
+                .forEach(task -> lines.add(task.name() + " on " + task.node() + ": "
+                        + (task.hasFailedForGood() ? "failed" : task.state())
                         + (task.health().isEmpty() || task.health().equals(task.state()) ? "" : ", " + task.health())
                         + (task.upToDate() ? "" : ", outdated")
                         + (task.why().isEmpty() ? "" : ": " + task.why())));

@@ -101,7 +101,8 @@ class ConvergenceTest {
     @Test
     void aTaskThatHasFailedWithoutAnExitCodeIsNotRunning() {
         convergence = new Convergence(Goal.UPDATE, service());
-        var dead = new Task("a", "web.1", "web", "n", "box", "complete", 0, "no such image", 1, "", 1, null, true, "failed");
+        var dead = new Task(
+                "a", "web.1", "web", "n", "box", "complete", 0, "no such image", 1, "", 1, null, true, "failed");
         assertThat(at(0, dead)).isEqualTo(new Failed("task web.1 has failed and is not restarted: no such image"));
     }
 

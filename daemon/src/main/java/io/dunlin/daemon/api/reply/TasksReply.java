@@ -52,7 +52,8 @@ public record TasksReply(
             @JsonSetter(nulls = Nulls.AS_EMPTY) String health,
             int failures,
             @Nullable Integer exitCode,
-            boolean upToDate, @Nullable String result) {
+            boolean upToDate,
+            @Nullable String result) {
         /** Describes a current task. One that has failed and is not restarted is complete, and its result is a failure. */
         public static Task of(SwarmTask task) {
             return of(task, task.state());
@@ -77,7 +78,8 @@ public record TasksReply(
                     task.health() == SwarmTask.Health.NONE ? "" : text(task.health()),
                     task.failures(),
                     task.exitCode().isPresent() ? task.exitCode().getAsInt() : null,
-                    task.isUpToDate(), task.result().map(Task::text).orElse(null));
+                    task.isUpToDate(),
+                    task.result().map(Task::text).orElse(null));
         }
 
         /** Returns whether the task is in the given state. */

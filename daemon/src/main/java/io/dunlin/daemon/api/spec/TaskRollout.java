@@ -1,10 +1,10 @@
 package io.dunlin.daemon.api.spec;
 
-import java.time.Duration;
-import io.dunlin.swarm.spec.Durations;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import io.dunlin.swarm.spec.Durations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
