@@ -74,7 +74,9 @@ final class ContainerLaunch {
             return result.join();
         } catch (CompletionException e) {
             switch (e.getCause()) {
-                case IOException cause -> throw cause;
+                // The cause is omitted because its message is not masked.
+                case IOException cause ->
+                    throw new IOException(OptionMask.apply(task.spec(), String.valueOf(cause.getMessage())));
                 case RuntimeException cause -> throw cause;
                 case null, default -> throw e;
             }

@@ -18,7 +18,7 @@ import java.util.Map;
  * Adds a task's mounts, secrets and configs to the {@code HostConfig} of a container.
  *
  * <p>Docker takes every mount in the {@code Mounts} field. Podman ignores or misreads the options in that field, so its
- * volumes are created beforehand, and mounts with options use the older fields {@code Binds} and {@code Tmpfs}.
+ * volumes are created beforehand, and its mounts use the older fields {@code Binds} and {@code Tmpfs}.
  *
  * @param run the number of the task's run
  */
@@ -82,14 +82,10 @@ record ContainerMounts(TaskEngine engine, TaskOrder task, int run) {
         var options = new ArrayList<>(List.of(mount.isReadOnly() ? "ro" : "rw"));
         switch (mount.type()) {
             case BIND -> {
-                if (mount.propagation().isEmpty()) {
-                    var _ = add(host, mount);
-                    return;
-                }
                 if (!Files.exists(Path.of(mount.source()))) { // Podman would create a directory.
                     throw new IOException("cannot mount " + mount.source() + ": the path does not exist on this host");
                 }
-                options.add(mount.propagation().get());
+                mount.propagation().ifPresent(options::add);
                 addBind(host, mount.source(), mount, options);
             }
             case VOLUME -> {

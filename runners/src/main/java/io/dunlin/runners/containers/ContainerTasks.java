@@ -98,7 +98,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     private synchronized HostEngine host() throws IOException {
         if (found == null) {
-            found = HostEngine.find(sockets, directory);
+            found = HostEngine.find(sockets, directory, message -> log.accept(message));
         }
         return found;
     }
@@ -227,9 +227,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     public void forget(String task) throws IOException {
         HostEngine host = host();
         host.removeFiles(task);
-        for (Container container : host.api().runs(task)) {
-            host.api().remove(container);
-        }
+        cleanUp(host, host.api().runs(task), Set.of());
     }
 
     @Override
@@ -240,16 +238,45 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     @Override
     public void sweep(Set<String> wanted, Set<String> finished) throws IOException {
         HostEngine host = host();
-        for (Container container : host.api().all()) {
-            if (wanted.contains(container.task())) {
-                continue;
+        cleanUp(
+                host,
+                host.api().all().stream()
+                        .filter(each -> !wanted.contains(each.task()))
+                        .toList(),
+                finished);
+    }
+
+    /**
+     * Stops the containers, and removes those that do not belong to a finished task. One failure does not hold up the
+     * other containers.
+     *
+     * @throws IOException if a container may still be running, or its secrets remain
+     */
+    private static void cleanUp(HostEngine host, List<Container> containers, Set<String> finished) throws IOException {
+        IOException failure = null;
+        for (Container container : containers) {
+            boolean isKept = finished.contains(container.task());
+            try {
+                if (container.isRetired()) {
+                    if (!isKept) {
+                        host.finished().remove(container);
+                    }
+                } else if (isKept) {
+                    host.finished().discard(container);
+                } else {
+                    host.api().remove(container);
+                }
+                host.removeFiles(container.task());
+            } catch (IOException e) {
+                if (failure == null) {
+                    failure = e;
+                } else {
+                    failure.addSuppressed(e);
+                }
             }
-            if (!finished.contains(container.task())) {
-                host.api().remove(container);
-            } else if (!container.isRetired()) {
-                host.finished().discard(container);
-            }
-            host.removeFiles(container.task());
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 }

@@ -10,7 +10,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Retires the containers of finished runs, and limits how many of them are kept for their logs. Thread-safe. */
 final class FinishedRuns {
@@ -18,12 +20,17 @@ final class FinishedRuns {
     static final int MAX_PER_NODE = 100;
 
     private final TaskEngine engine;
+    private final Consumer<String> log;
 
     /** The containers that were stopped while the engine was unreachable, keyed by ID. */
     private final Map<String, Container> postponed = new ConcurrentHashMap<>();
 
-    FinishedRuns(TaskEngine engine) {
+    /** The IDs of the containers whose failed removal has been logged. */
+    private final Set<String> stuck = ConcurrentHashMap.newKeySet();
+
+    FinishedRuns(TaskEngine engine, Consumer<String> log) {
         this.engine = engine;
+        this.log = log;
     }
 
     /** Returns whether the node has finished with a container. */
@@ -37,8 +44,24 @@ final class FinishedRuns {
         synchronized (this) { // Two threads must not rename or remove the same container.
             engine.retire(container);
             postponed.remove(container.id());
-            for (Container old : surplus(engine.all())) {
-                engine.remove(old);
+            try {
+                List<Container> all = engine.all();
+                stuck.retainAll(all.stream().map(Container::id).toList());
+                surplus(all).forEach(this::remove);
+            } catch (IOException e) {
+                log.accept("cannot list the finished containers: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Removes a retired container. It blocks nothing if it stays, so a failure is only logged, once. */
+    void remove(Container container) {
+        try {
+            engine.remove(container);
+            stuck.remove(container.id());
+        } catch (IOException e) {
+            if (stuck.add(container.id())) {
+                log.accept("cannot remove the finished container " + container.name() + ": " + e.getMessage());
             }
         }
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The host's container engine: its API client, the way its containers attach to networks, and its finished runs. */
@@ -20,7 +21,7 @@ record HostEngine(TaskEngine api, Wiring wiring, FinishedRuns finished) {
      * @param run the host's runtime directory
      * @throws IOException if none exists
      */
-    static HostEngine find(List<Path> sockets, Path run) throws IOException {
+    static HostEngine find(List<Path> sockets, Path run, Consumer<String> log) throws IOException {
         Path socket = sockets.stream()
                 .filter(Files::exists)
                 .findFirst()
@@ -30,7 +31,7 @@ record HostEngine(TaskEngine api, Wiring wiring, FinishedRuns finished) {
                 .toRealPath(); // the podman-docker package makes docker.sock a link to Podman's socket
         var api = new TaskEngine(new EngineClient(socket), socket.endsWith(PODMAN));
         Wiring wiring = api.isPodman() ? new PodmanWiring(api, run.resolve("dunlin-podman")) : new DockerWiring(api);
-        return new HostEngine(api, wiring, new FinishedRuns(api));
+        return new HostEngine(api, wiring, new FinishedRuns(api, log));
     }
 
     /** Removes the files that the node keeps on the host for a task's running container. */

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,6 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
-
-    /** A password among the options of a volume, which an engine quotes when the mount fails. */
-    private static final Pattern PASSWORD = Pattern.compile("(?i)\\b(pass|password|secret)=[^,\\s]*");
 
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
@@ -212,13 +208,11 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
 
     /** Sends a request whose error message the user sees as the task's status. */
     private JsonNode post(String failure, String path, @Nullable ObjectNode body) throws IOException {
-        String reason;
         try {
             return client.post(path, body, START_TIMEOUT);
         } catch (EngineException e) {
-            reason = PASSWORD.matcher(e.reason()).replaceAll("$1=***");
+            throw new IOException(failure + ": " + e.reason(), e);
         }
-        throw new IOException(failure + ": " + reason); // The cause is omitted because it may contain the password.
     }
 
     private void delete(String path) throws IOException {
