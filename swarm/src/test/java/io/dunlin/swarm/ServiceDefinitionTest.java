@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -162,6 +163,10 @@ class ServiceDefinitionTest {
         assertThatThrownBy(
                         () -> updateTasks(tasks -> tasks.mount("/a:/b").set(TaskOption.MOUNT, TaskMount.tmpfs("/b"))))
                 .hasMessageContaining("two mounts");
+        UpdatePolicy endless = UpdatePolicy.DEFAULT.delay(Duration.ofSeconds(Long.MAX_VALUE));
+        assertThatThrownBy(() -> swarm.updateService(
+                        null, "web", web -> web.replicas(web.replicas().rollback(endless))))
+                .hasMessageContaining("the rollback delay of");
         assertThat(swarm.service(null, "web").tasks()).isEqualTo(before.tasks());
     }
 }

@@ -9,6 +9,7 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.tasks.Templates;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -63,10 +64,8 @@ public final class TaskRules {
         cpus("CPU reservation", (double) tasks.reserved().milliCpus() / MILLI);
         memory("memory limit", spec.memory().orElse(0L));
         memory("memory reservation", tasks.reserved().memoryBytes());
-        require(
-                tasks.updateConfig().delay().compareTo(ServiceTasks.MAX_UPDATE_DELAY) <= 0,
-                "the update delay of " + tasks.updateConfig().delay().toHours() + "h is too long: the maximum is "
-                        + ServiceTasks.MAX_UPDATE_DELAY.toHours() + "h");
+        delay("update", tasks.updateConfig().delay());
+        tasks.rollbackConfig().ifPresent(rollback -> delay("rollback", rollback.delay()));
     }
 
     /**
@@ -232,6 +231,13 @@ public final class TaskRules {
                 length <= MAX_PLACEMENT,
                 "constraints and placement preferences have " + length + " characters in total: the maximum is "
                         + MAX_PLACEMENT);
+    }
+
+    private void delay(String what, Duration delay) {
+        require(
+                delay.compareTo(ServiceTasks.MAX_UPDATE_DELAY) <= 0,
+                "the " + what + " delay of " + delay.toHours() + "h is too long: the maximum is "
+                        + ServiceTasks.MAX_UPDATE_DELAY.toHours() + "h");
     }
 
     private void cpus(String what, double count) {
