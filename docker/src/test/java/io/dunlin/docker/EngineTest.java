@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,19 @@ class EngineTest {
 
             assertThat(web.pid()).isEqualTo(7);
             assertThat(web.aliases().get("n1")).isEqualTo(List.of("db", "shop"));
+        }
+    }
+
+    @Test
+    void theHostNameOfATaskIsNotAnAlias(@TempDir Path run) throws IOException {
+        try (var daemon = new FakeDaemon(run)) {
+            daemon.answers.put("/containers/web/json", """
+                    {"Id":"0123456789abcdef","State":{"Pid":7},"Config":{"Hostname":"h1-2","Labels":{"dunlin.task":"t1"}},
+                     "NetworkSettings":{"Networks":{"backend":{"NetworkID":"n1","Aliases":["0123456789ab","h1-2"]}}}}""");
+
+            var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
+
+            assertThat(engine.container("web", Duration.ofSeconds(5))).isEqualTo(new Engine.Container(7, Map.of()));
         }
     }
 }

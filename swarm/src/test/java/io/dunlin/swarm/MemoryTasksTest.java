@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkServices;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas.Exchange;
 import java.io.IOException;
@@ -152,6 +153,16 @@ class MemoryTasksTest {
 
     private Set<String> nodes() {
         return running().stream().map(SwarmTask::node).collect(Collectors.toSet());
+    }
+
+    @Test
+    void aTaskWhoseAssignmentIsReplacedBecomesABackendAgain() throws IOException {
+        create(Replicas.of(1).constraint("node.hostname==h1"));
+        await(this::tasksText, () -> backends() == 1);
+        NetworkServices services = manager.network("backend").services();
+        services.assign(
+                services.status("web").orElseThrow().backends().getFirst().name(), List.of("other"));
+        await(this::tasksText, () -> backends() == 1);
     }
 
     @Test

@@ -17,6 +17,9 @@ public record Engine(EngineClient client) {
      */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The label of a container that runs a swarm task. Its value is the task's ID. */
+    public static final String TASK_LABEL = "dunlin.task";
+
     private static final int SHORT_ID = 12;
 
     /**
@@ -81,7 +84,7 @@ public record Engine(EngineClient client) {
      * A container that has been started.
      *
      * @param pid the PID of the container's main process, or 0 if it has exited
-     * @param aliases the container's network aliases, keyed by network ID
+     * @param aliases the container's network aliases, keyed by network ID; empty for a swarm task
      */
     public record Container(long pid, Map<String, List<String>> aliases) {}
 
@@ -94,7 +97,13 @@ public record Engine(EngineClient client) {
         JsonNode container = client.get("/containers/" + name + "/json", limit);
         String id = container.path("Id").asText();
         String shortId = id.substring(0, Math.min(SHORT_ID, id.length()));
+        long pid = container.path("State").path("Pid").asLong();
         var aliases = new HashMap<String, List<String>>();
+        // Docker turns a container's host name into an alias. A task's services are assigned by the swarm, and an alias
+        // would replace that assignment.
+        if (container.path("Config").path("Labels").has(TASK_LABEL)) {
+            return new Container(pid, Map.of());
+        }
         for (JsonNode each : container.path("NetworkSettings").path("Networks")) {
             aliases.put(
                     each.path("NetworkID").asText(),
@@ -103,6 +112,6 @@ public record Engine(EngineClient client) {
                             .filter(alias -> !alias.equals(shortId)) // Docker adds the short ID as an implicit alias
                             .toList());
         }
-        return new Container(container.path("State").path("Pid").asLong(), aliases);
+        return new Container(pid, aliases);
     }
 }

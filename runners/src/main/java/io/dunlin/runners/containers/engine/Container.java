@@ -1,5 +1,6 @@
 package io.dunlin.runners.containers.engine;
 
+import io.dunlin.docker.engine.Engine;
 import java.util.regex.Pattern;
 
 /**
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public record Container(String id, String name, String task, int run, long created, String state) {
     /** The label that holds the task ID. */
-    public static final String TASK_LABEL = "dunlin.task";
+    public static final String TASK_LABEL = Engine.TASK_LABEL;
 
     /** The label that holds the number of the run. Version 0.2.0 does not set it. */
     public static final String RUN_LABEL = "dunlin.run";

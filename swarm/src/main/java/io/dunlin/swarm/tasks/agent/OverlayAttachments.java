@@ -92,8 +92,20 @@ final class OverlayAttachments implements TaskAttachments {
                 network.services().assign(wanted.name(), List.of(service));
             }
             backends.put(name, wanted);
+        } else if (readiness.isReady() && isUnassigned(wanted)) {
+            // Another component has replaced the assignment, so the task would look healthy but receive no traffic.
+            network.services().assign(wanted.name(), List.of(service));
         }
         return true;
+    }
+
+    private boolean isUnassigned(Backend backend) {
+        return backend.network()
+                .services()
+                .status(service)
+                .filter(status ->
+                        status.backends().stream().noneMatch(each -> each.name().equalsIgnoreCase(backend.name())))
+                .isPresent();
     }
 
     private static Optional<Endpoint> endpoint(RunningTask task, String name, OverlayNetwork network) {
