@@ -9,6 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The shell that leads a task's session, waits for the program and records its exit code. It runs as root, in all of the
@@ -49,14 +52,15 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
 
     /**
      * Returns a leader that is not a child of this JVM. Its exit is polled for, because {@link ProcessHandle#onExit}
-     * would take up to five seconds to notice it.
+     * alone would take up to five seconds to notice it.
      */
     static SessionLeader adopted(ProcessHandle process, TaskFiles files) {
         var ended = new CompletableFuture<Integer>();
         Thread.ofVirtual().name("dunlin-adopted-program").start(() -> {
             try {
-                while (isRunning(process, files)) {
-                    Thread.sleep(EXIT_POLL_INTERVAL);
+                CompletableFuture<ProcessHandle> exit = process.onExit();
+                while (isRunning(process, files) && !completesWithin(exit, EXIT_POLL_INTERVAL)) {
+                    // Check again.
                 }
                 ended.complete(files.exitCode(KILLED_EXIT_CODE));
             } catch (InterruptedException e) {
@@ -77,8 +81,7 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
      * @throws IOException if the program has exited, or the launch does not get that far in time
      */
     void awaitNamespaces(Duration timeout) throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        while (true) {
+        for (long polls = timeout.dividedBy(LAUNCH_POLL_INTERVAL); ; polls--) {
             List<String> arguments = arguments(process);
             if (ended.isDone() || !process.isAlive()) {
                 throw new IOException("the program has exited");
@@ -86,11 +89,20 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
             if (arguments.size() > 2 && arguments.get(2).startsWith(SCRIPT_START)) {
                 return;
             }
-            if (System.nanoTime() - begin > timeout.toNanos()) {
+            if (polls <= 0) {
                 throw new IOException("the program has not started yet");
             }
-            Thread.sleep(LAUNCH_POLL_INTERVAL);
+            var _ = completesWithin(ended, LAUNCH_POLL_INTERVAL);
         }
+    }
+
+    private static boolean completesWithin(CompletableFuture<?> future, Duration limit) throws InterruptedException {
+        try {
+            var _ = future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            // The future's state tells which of the two it was.
+        }
+        return future.isDone();
     }
 
     /** Returns a process's command line (proc(5), cmdline). {@link ProcessHandle#info} omits one that is long. */
