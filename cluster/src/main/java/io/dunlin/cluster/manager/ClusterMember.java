@@ -85,6 +85,9 @@ public interface ClusterMember {
      */
     String problem();
 
+    /** Returns whether this node can reach a manager. Unlike {@link #problem}, this ignores local faults. */
+    boolean reachesManagers();
+
     /**
      * Returns the manager running on this node. Returns empty if the node is a worker or the manager has not started
      * yet.

@@ -156,6 +156,11 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     @Override
+    public boolean reachesManagers() {
+        return worker.reachesManagers();
+    }
+
+    @Override
     public Optional<Manager> manager() {
         return roles.manager();
     }

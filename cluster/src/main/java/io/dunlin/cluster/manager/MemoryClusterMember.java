@@ -116,6 +116,11 @@ public final class MemoryClusterMember implements ClusterMember {
     }
 
     @Override
+    public boolean reachesManagers() {
+        return !isCutOff;
+    }
+
+    @Override
     public Optional<ClusterStore> manager() {
         boolean isManager = managers.read(state ->
                 state.node(node).filter(entry -> entry.role() == Role.MANAGER).isPresent());

@@ -235,6 +235,10 @@ public final class Worker implements Closeable {
                 .collect(Collectors.joining("; "));
     }
 
+    boolean reachesManagers() {
+        return contact.isEstablished();
+    }
+
     /**
      * Commits a command, retrying until it has an outcome.
      *

@@ -75,7 +75,7 @@ public final class TaskReports implements AutoCloseable {
 
     /** Returns false if the node cannot reach a manager, or the managers have no quorum. */
     public boolean areManagersAvailable() {
-        return !hasFailed && member.problem().isEmpty();
+        return !hasFailed && member.reachesManagers();
     }
 
     private void run() {
