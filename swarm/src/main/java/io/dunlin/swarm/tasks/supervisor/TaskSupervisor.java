@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * Runs one task on this node until it is complete or is asked to stop, on its own thread:
  * <ol>
  *   <li>Adopt the task if it may exist already. Otherwise, start it.
- *   <li>Follow it with a {@link TaskRun}, and clean up after it.
+ *   <li>Follow it with a {@link TaskRun}, and clean up after it with its {@link TaskTeardown}.
  *   <li>If the {@link RestartPolicy} allows it, wait and return to step 1. Otherwise, report the task as complete.
  * </ol>
  *
@@ -34,7 +34,6 @@ import java.util.function.BooleanSupplier;
  * so that until then a later agent can still read its exit code.
  */
 public final class TaskSupervisor {
-    private static final Duration STOP_RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration POSTPONE_STEP = Duration.ofSeconds(1);
     private static final int MAX_POSTPONE_STEPS = 5;
     private static final Duration INDEFINITELY = Duration.ofDays(1);
@@ -45,19 +44,17 @@ public final class TaskSupervisor {
     /** How long a shutdown waits for the managers to record a task's result. */
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The maximum number of attempts to stop a task during host shutdown. */
-    private static final int MAX_STOP_ATTEMPTS = 3;
-
     private static final int NO_SUCH_PROGRAM = 127;
 
     private final Assignment assignment;
     private final TaskRunner runner;
     private final AgentEnvironment environment;
-    private final TaskAttachments attachments;
     private final TaskExecution execution;
     private final TaskReports reports;
     private final TaskStatus status;
     private final Wakeup wakeup;
+    private final TaskRun.Context context;
+    private final TaskTeardown teardown;
     private final Thread thread;
     private final long createdAt;
 
@@ -94,11 +91,14 @@ public final class TaskSupervisor {
         this.assignment = assignment;
         this.runner = runner;
         this.environment = environment;
-        this.attachments = environment.attachments().apply(assignment);
+        TaskAttachments attachments = environment.attachments().apply(assignment);
         this.execution = new TaskExecution(assignment, runner, attachments, secrets);
         this.reports = reports;
         this.status = new TaskStatus(assignment.id(), assignment.failures(), reports);
         this.wakeup = new Wakeup(environment.host());
+        this.context = new TaskRun.Context(
+                assignment.spec(), () -> ports, this::isStopRequested, attachments, status, wakeup, environment);
+        this.teardown = new TaskTeardown(assignment, execution, context, () -> isShuttingDown);
         this.createdAt = environment.now();
         this.policy = new RestartPolicy(assignment, createdAt);
         this.thread = environment.newThread("dunlin-task-" + assignment.id(), () -> run(onAbandoned));
@@ -219,8 +219,8 @@ public final class TaskSupervisor {
             status.countFailure();
             complete("stopped because its node was shut down", new RunResult.Stopped());
         }
-        boolean hasStopped = stopLeftover();
-        leaveNetworks();
+        boolean hasStopped = teardown.stopLeftover(hasStarted);
+        teardown.leaveNetworks();
         await(this::isStopRequested, Optional.empty());
         if (hasStopped && (isUnwanted || !isComplete)) {
             status.report(TaskPhase.ENDED, lastResult);
@@ -238,7 +238,7 @@ public final class TaskSupervisor {
         postponements = result instanceof RunResult.Postponed ? Math.min(postponements + 1, MAX_POSTPONE_STEPS) : 0;
         switch (result) {
             case RunResult.Stopped() -> {
-                end();
+                teardown.end();
                 status.setHealth(Health.NONE);
             }
             case RunResult.Postponed(String reason) -> {
@@ -279,8 +279,6 @@ public final class TaskSupervisor {
         }
         hasStarted = true;
         lastResult = "";
-        var context = new TaskRun.Context(
-                assignment.spec(), () -> ports, this::isStopRequested, attachments, status, wakeup, environment);
         try {
             return new TaskRun(context, task.get(), isAdopted, crashes.describe()).watch();
         } catch (RuntimeException e) {
@@ -329,7 +327,7 @@ public final class TaskSupervisor {
             complete(reason + "; not restarted: the limit of " + policy.maxAttempts() + " restarts is reached", result);
             return;
         }
-        end();
+        teardown.end();
         crashes.failed(uptime, reason);
         status.report(
                 TaskPhase.FAILED, reason + "; restarting in " + delay.get().toMillis() + " ms");
@@ -341,7 +339,7 @@ public final class TaskSupervisor {
         isComplete = true;
         boolean hasExited = result instanceof RunResult.Exited;
         if (!hasExited) {
-            end();
+            teardown.end();
         }
         status.report(TaskPhase.COMPLETE, text);
         await(() -> isResultRecorded || isStopRequested(), Optional.empty());
@@ -349,58 +347,7 @@ public final class TaskSupervisor {
         if (hasExited && !isResultRecorded && !isUnwanted) {
             throw new InterruptedException("the next agent reports the result");
         }
-        end();
-    }
-
-    /**
-     * Stops a task that may exist without a handle. Returns false if the runner cannot confirm that it has stopped. A
-     * runner need not implement adoption, so an empty result proves nothing about an inherited task.
-     */
-    private boolean stopLeftover() throws InterruptedException {
-        try {
-            boolean isFound = execution.adopt().isPresent();
-            end();
-            return isFound || hasStarted || !assignment.isInherited();
-        } catch (IOException | RuntimeException e) {
-            wakeup.requireOpen();
-            log("cannot be stopped gracefully: " + FailureLog.describe(e));
-            return false;
-        }
-    }
-
-    /**
-     * Stops the task, retrying until that succeeds. A task must not be reported as stopped while it is still running,
-     * because the managers would start it again on another node.
-     */
-    private void end() throws InterruptedException {
-        for (int tries = 1; ; tries++) {
-            wakeup.requireOpen();
-            try {
-                execution.end();
-                return;
-            } catch (IOException | RuntimeException e) {
-                wakeup.requireOpen();
-                if (tries == 1) {
-                    log("cannot be stopped: " + FailureLog.describe(e));
-                }
-                if (isShuttingDown && tries >= MAX_STOP_ATTEMPTS) {
-                    throw new InterruptedException("the task is still running");
-                }
-                status.report(
-                        isStopRequested() ? TaskPhase.ENDING : TaskPhase.FAILED,
-                        "cannot stop the task: " + e.getMessage());
-                environment.host().pause().sleep(STOP_RETRY_INTERVAL);
-            }
-        }
-    }
-
-    private void leaveNetworks() throws InterruptedException {
-        try {
-            attachments.leave();
-        } catch (RuntimeException e) {
-            wakeup.requireOpen();
-            log("cannot leave its networks: " + FailureLog.describe(e));
-        }
+        teardown.end();
     }
 
     /** Waits until the condition holds or the timeout expires. */
