@@ -65,6 +65,7 @@ class ArchitectureTest {
             "Endpoint",
             "EndpointNames",
             "EndpointRoutes",
+            "LocalBackends",
             "NodeKeyAdapter",
             "NetworkEgress",
             "NetworkPorts",

@@ -58,7 +58,9 @@ public final class Endpoint implements AutoCloseable {
         this.spec = spec;
         this.device = device;
         this.health = new EndpointHealth(
-                network.node().platform(), spec, () -> network.services().onHealthChanged(this));
+                network.node().platform(),
+                spec,
+                () -> network.services().backends().onHealthChanged(this));
         this.routes = spec.routes().isEmpty() || device instanceof MemoryDevice
                 ? Optional.empty()
                 : Optional.of(RouteMonitor.start(

@@ -8,12 +8,8 @@ import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.addresses.HolderNames;
 import io.dunlin.node.background.LogOnce;
-import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.peers.ClusterMember;
-import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.ServiceRecord;
-import io.dunlin.node.records.ServiceRole;
-import io.dunlin.node.services.EndpointHealth;
 import io.dunlin.node.services.NameInNetwork;
 import io.dunlin.node.services.ServiceDefinitions;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -41,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkServices {
     private final NodeContext node;
     private final OverlayNetwork network;
+    private final LocalBackends backends;
 
     // Guarded by the node's lock.
     private final Map<NameInNetwork, OverlayService> services = new LinkedHashMap<>();
@@ -50,6 +47,11 @@ public final class NetworkServices {
     NetworkServices(NodeContext node, OverlayNetwork network) {
         this.node = node;
         this.network = network;
+        this.backends = new LocalBackends(node, network);
+    }
+
+    LocalBackends backends() {
+        return backends;
     }
 
     Object lock() {
@@ -292,29 +294,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public void assign(String endpoint, List<String> services) {
-        services.forEach(service -> LegalName.check("service", service));
-        if (!services.isEmpty()) {
-            find(endpoint).routeReplies();
-        }
-        node.change(() -> {
-            Endpoint assigned = require(endpoint);
-            if (services.isEmpty()) {
-                reannounce(assigned, assigned.record().withServices(null, List.of()));
-            } else {
-                ServiceRole role =
-                        ServiceRole.of(services.getFirst(), assigned.spec().weight());
-                reannounce(
-                        assigned,
-                        assigned.record()
-                                .withServices(assigned.health().of(role), services.subList(1, services.size())));
-            }
-            node.clients()
-                    .serve(
-                            network.vni(),
-                            services,
-                            assigned.spec().addresses(),
-                            network.spec().subnets());
-        });
+        backends.assign(endpoint, services);
     }
 
     /**
@@ -328,11 +308,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public void setReadiness(String endpoint, Readiness readiness) {
-        node.change(() -> {
-            Endpoint changed = require(endpoint);
-            changed.health().setReadiness(readiness);
-            reannounce(changed);
-        });
+        backends.setReadiness(endpoint, readiness);
     }
 
     /**
@@ -342,9 +318,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public boolean probe(String endpoint, HealthCheck check) {
-        Endpoint probed = find(endpoint);
-        return probed.spec().place() instanceof EndpointSpec.Place.InMemory
-                || probed.health().passes(check);
+        return backends.probe(endpoint, check);
     }
 
     /**
@@ -357,14 +331,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
      */
     public void drain(String endpoint, Duration time) {
-        node.change(() -> {
-            Endpoint drained = require(endpoint);
-            ServiceRole role = requireRole(drained);
-            var _ = role.draining(time); // validates the timeout
-            drained.health().drain(time);
-            reannounce(drained);
-            record(role, endpoint, "drained");
-        });
+        backends.drain(endpoint, time);
     }
 
     /**
@@ -373,109 +340,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
      */
     public void resume(String endpoint) {
-        node.change(() -> {
-            Endpoint resumed = require(endpoint);
-            ServiceRole role = requireRole(resumed);
-            resumed.health().resume();
-            reannounce(resumed);
-            record(role, endpoint, "resumed");
-        });
-    }
-
-    private void record(ServiceRole role, String backend, String change) {
-        RareEvents.drain(node.name(), networkName(), role.service(), backend, change);
-    }
-
-    private Endpoint find(String name) {
-        synchronized (lock()) {
-            return require(name);
-        }
-    }
-
-    private Endpoint require(String name) {
-        Endpoint endpoint = network.endpoint(name);
-        if (endpoint == null) {
-            throw new IllegalStateException("network \"" + networkName() + "\" has no endpoint \"" + name
-                    + "\" on node \"" + node.name() + "\"" + locationHint(name));
-        }
-        return endpoint;
-    }
-
-    private static ServiceRole requireRole(Endpoint endpoint) {
-        ServiceRole role = endpoint.record().role();
-        if (role == null) {
-            throw new IllegalStateException(
-                    "endpoint \"" + endpoint.spec().name() + "\" is not a backend of any service");
-        }
-        return role;
-    }
-
-    /** Handles a change in the result of an endpoint's health check. */
-    void onHealthChanged(Endpoint endpoint) {
-        node.change(() -> reannounce(endpoint));
-    }
-
-    /** Announces the endpoint's backend state if it has changed. */
-    private void reannounce(Endpoint endpoint) {
-        EndpointRecord before = endpoint.record();
-        ServiceRole role = before.role();
-        if (role == null) {
-            return;
-        }
-        reannounce(endpoint, before.withServices(endpoint.health().of(role), before.additionalServices()));
-    }
-
-    private void reannounce(Endpoint endpoint, EndpointRecord after) {
-        EndpointRecord before = endpoint.record();
-        if (after.equals(before)) {
-            return;
-        }
-        String name = endpoint.spec().name();
-        endpoint.setRecord(after);
-        ClusterMember member = node.member();
-        if (member != null) {
-            member.announce(name, after);
-        }
-        node.services().detached(node.name(), name, before);
-        node.services().attached(node.name(), name, after);
-    }
-
-    /**
-     * Collects the health checks to run on local endpoints, after endpoints or services have changed. The caller must
-     * hold the node's lock.
-     *
-     * @param requested the map to which the checks are added. In-memory endpoints are not checked
-     */
-    void collectHealthChecks(Map<EndpointHealth, HealthCheck> requested) {
-        for (Endpoint endpoint : network.endpoints()) {
-            HealthCheck check = healthCheckOf(endpoint);
-            if (check == null) {
-                endpoint.health().reset();
-                reannounce(endpoint);
-            } else {
-                requested.put(endpoint.health(), check);
-            }
-        }
-    }
-
-    private @Nullable HealthCheck healthCheckOf(Endpoint endpoint) {
-        ServiceRole role = endpoint.record().role();
-        if (role == null
-                || endpoint.health().hasReadiness()
-                || endpoint.spec().place() instanceof EndpointSpec.Place.InMemory) {
-            return null;
-        }
-        ServiceRecord service = definitions().service(NameInNetwork.of(network.vni(), role.service()));
-        return service == null ? null : service.spec().health();
-    }
-
-    private String locationHint(String endpoint) {
-        return node.services().all(network.vni()).stream()
-                .flatMap(service -> service.backends().stream())
-                .filter(backend -> backend.name().equals(endpoint))
-                .findFirst()
-                .map(backend -> ": it is on node \"" + backend.node() + "\": send the request to that node")
-                .orElse("");
+        backends.resume(endpoint);
     }
 
     private void requireFree(ServiceSpec requested, NameInNetwork name) {

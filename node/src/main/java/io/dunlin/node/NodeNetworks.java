@@ -112,7 +112,7 @@ final class NodeNetworks {
     /** Recomputes which local backends are health-checked. Must be called inside {@link NodeContext#change}. */
     void updateHealthChecks(HealthChecks health) {
         var checks = new HashMap<EndpointHealth, HealthCheck>();
-        networks.values().forEach(network -> network.services().collectHealthChecks(checks));
+        networks.values().forEach(network -> network.services().backends().collectHealthChecks(checks));
         health.update(checks);
     }
 
