@@ -4,7 +4,6 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
@@ -28,11 +27,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -325,44 +322,30 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     private void publishChanges() {
-        var services = new LinkedHashMap<NameInNetwork, @Nullable Service>();
-        var named = new LinkedHashMap<NameInNetwork, @Nullable NamedEndpoint>();
-        var readiness = new HashMap<NameInNetwork, Map<Backend, Readiness>>();
-        ServiceTable current = table.getPlain();
+        var changes = new DirectoryChanges(table.getPlain());
         for (NameInNetwork name : changedServices) {
             GossipedPeers.Addresses network = networks.get(name.vni());
             var reported = new HashMap<Backend, Readiness>();
             Service service = network == null ? null : service(name, network, reported);
-            Service before = current.service(name.vni().value(), name.lowerCase());
-            if (!Objects.equals(service, before)
-                    || !reported.equals(current.readiness(name.vni().value(), name.lowerCase()))) {
-                readiness.put(name, reported);
-                services.put(name, service);
-            }
+            changes.setService(name, service, reported);
         }
         for (NameInNetwork name : changedEndpoints) {
             GossipedPeers.Addresses network = networks.get(name.vni());
-            NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
+            changes.setEndpoint(name, network == null ? null : endpoints.named(name, network));
             if (network != null) {
                 warnIfShared(name);
-            }
-            NamedEndpoint before = current.endpoint(name.vni().value(), name.lowerCase());
-            if (endpoint == null ? before != null : !endpoint.equals(before)) {
-                named.put(name, endpoint);
             }
         }
         changedServices.clear();
         changedEndpoints.clear();
         endpoints.expireDrainDeadlines();
-        if (!services.isEmpty() || !named.isEmpty()) {
-            services.keySet().forEach(name -> served.add(name.vni().value()));
-            publish(directory.getPlain().with(edit -> {
-                putServices(services, readiness, edit);
-                putEndpoints(named, current, edit);
-            }));
+        if (!changes.isEmpty()) {
+            Set<NameInNetwork> services = changes.services();
+            services.forEach(name -> served.add(name.vni().value()));
+            publish(directory.getPlain().with(changes::applyTo));
             if (!services.isEmpty()) {
                 onPublished.run();
-                watches.changed(services.keySet());
+                watches.changed(services);
             }
         }
     }
@@ -374,45 +357,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private void publish(ServiceDirectory after) {
         table.setRelease(after.table());
         directory.setRelease(after);
-    }
-
-    /**
-     * Updates the service directory in two passes. The first pass releases the old virtual IPs, because a virtual IP
-     * may move from one service to another. The second pass writes the new service definitions.
-     */
-    private static void putServices(
-            Map<NameInNetwork, @Nullable Service> services,
-            Map<NameInNetwork, Map<Backend, Readiness>> readiness,
-            ServiceDirectory.Edit edit) {
-        services.forEach((name, service) -> {
-            Service before = edit.service(name.vni(), name.lowerCase());
-            if (before == null) {
-                return;
-            }
-            if (service == null) {
-                edit.removeService(name.vni(), before.name());
-            } else if (!before.vips().equals(service.vips())) {
-                edit.putService(withoutVips(before));
-            }
-        });
-        services.forEach((name, service) -> {
-            if (service != null) {
-                edit.putService(service, readiness.getOrDefault(name, Map.of()));
-            }
-        });
-    }
-
-    private static Service withoutVips(Service service) {
-        return new Service(
-                service.network(),
-                service.name(),
-                service.mode(),
-                List.of(),
-                service.ports(),
-                service.strategy(),
-                service.prefersLocal(),
-                service.timeouts(),
-                service.backends());
     }
 
     /**
@@ -429,19 +373,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                     name.lowerCase(),
                     String.join(", ", locations));
         }
-    }
-
-    private static void putEndpoints(
-            Map<NameInNetwork, @Nullable NamedEndpoint> named, ServiceTable current, ServiceDirectory.Edit edit) {
-        named.forEach((name, endpoint) -> {
-            NamedEndpoint before = current.endpoint(name.vni().value(), name.lowerCase());
-            if (before != null) {
-                edit.removeEndpoint(name.vni(), before.name());
-            }
-            if (endpoint != null) {
-                edit.putEndpoint(endpoint);
-            }
-        });
     }
 
     private @Nullable Service service(
