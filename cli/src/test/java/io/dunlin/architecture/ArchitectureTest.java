@@ -83,7 +83,8 @@ class ArchitectureTest {
             "OverlayService",
             "NodeProbeAdapter",
             "RemoteEndpoint",
-            "ServedPort");
+            "ServedPort",
+            "WorkloadEndpoints");
 
     /** The classes of {@code io.dunlin.swarm} that assemble its subpackages. */
     private static final Set<String> ASSEMBLY_IN_SWARM =
