@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a backend's workload can serve, and on which TCP ports. Whoever runs the workload reports this; it applies in
+ * Whether a backend's workload can serve, and on which TCP ports. The workload's supervisor reports this; it applies in
  * addition to draining and to the service's health check. Immutable.
  */
 public final class Readiness {

@@ -85,7 +85,7 @@ public final class Values {
         return name;
     }
 
-    /** Parses {@code KEY=VALUE}, or a key alone. An error never quotes the value, which may be a password. */
+    /** Parses {@code KEY=VALUE}, or just {@code KEY}. An error never quotes the value, which may be a password. */
     public static Map.Entry<String, String> pair(String text) {
         String[] pair = line(text).split("=", 2);
         if (pair[0].isBlank()) {
