@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the logs of a service's tasks, one task after another:
  * <ol>
  *   <li>List the current and finished tasks.
- *   <li>For each task, request a page and print it, until the task's node has no more. The next page is requested only
+ *   <li>For each task, request a page and print it, until the end of its log. The next page is requested only
  *       after the last has been written, so a slow reader slows the requests down.
  *   <li>To follow the logs, repeat this from each task's cursor. A task that appears later is read from its start.
  * </ol>

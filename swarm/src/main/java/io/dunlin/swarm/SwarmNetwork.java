@@ -20,7 +20,9 @@ public interface SwarmNetwork {
     List<Cidr> subnets();
 
     /** Returns the gateway address of each subnet, in the same order. */
-    List<IpAddress> gateways();
+    default List<IpAddress> gateways() {
+        return subnets().stream().map(subnet -> subnet.address(1)).toList();
+    }
 
     boolean isEncrypted();
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.Progress;
 import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Role;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -168,7 +170,11 @@ class GeneratedSpecsPropertyTest {
 
     private static List<Object> desiredState(ClusterState state) {
         return List.of(
-                List.copyOf(state.services()),
+                // The scheduler records its progress, and releases the networks of stopped tasks, at any time.
+                state.services().stream()
+                        .map(each -> each.settings(new TreeMap<>(Progress.omit(each.settings())))
+                                .attachments(each.attachments().subList(0, 1)))
+                        .toList(),
                 List.copyOf(state.networks()),
                 List.copyOf(state.nodes()),
                 List.copyOf(state.secrets().all()));
