@@ -119,7 +119,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
     @Option(
             names = "--placement-pref",
             paramLabel = "spread=KEY",
-            description = "Spread tasks evenly over the values of a node label, such as spread=node.labels.zone.")
+            description =
+                    "Spread tasks evenly over the values of a node label, such as spread=node.labels.zone. Repeatable.")
     private List<String> preferences = new ArrayList<>();
 
     @Mixin

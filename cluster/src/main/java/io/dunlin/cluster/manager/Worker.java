@@ -65,7 +65,8 @@ public final class Worker implements Closeable {
     private final Thread poller;
     private volatile Optional<Assignments> assignments;
     private volatile String renewalError = "";
-    private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
+    private final QueryResponder queries =
+            new QueryResponder(Thread.ofVirtual().name("dunlin-query")::start, this::sendReply);
     // The encoded assignments that were last delivered to the listener. Confined to the polling thread.
     private byte[] delivered = new byte[0];
 
@@ -368,7 +369,7 @@ public final class Worker implements Closeable {
         setup.book().merge(answer);
         storeManagers();
         if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
-            answer.list(ByteReader::byteArray).forEach(this::answer);
+            answer.list(ByteReader::byteArray).forEach(queries::accept);
         }
         if (update.length > 0) {
             adopt(Assignments.read(update, assignments));
@@ -399,25 +400,11 @@ public final class Worker implements Closeable {
 
     /** Sets the handler for the managers' queries; see {@link ClusterMember#setQueryHandler}. */
     void answer(UnaryOperator<byte[]> other) {
-        queryHandler = other;
+        queries.setHandler(other);
     }
 
-    /** Handles a manager's query on a new thread, and sends the reply to that manager. */
-    private void answer(byte[] query) {
-        Thread.ofVirtual().name("dunlin-errand").start(() -> {
-            try {
-                var in = new ByteReader(query);
-                long number = in.int64();
-                byte[] answer = new ByteWriter()
-                        .constant(RpcMethod.RETURN)
-                        .int64(number)
-                        .byteArray(queryHandler.apply(in.byteArray()))
-                        .toBytes();
-                session.sendReply(answer);
-            } catch (IOException | RuntimeException e) {
-                // The manager resends the query or times out.
-            }
-        });
+    private void sendReply(byte[] reply) throws IOException {
+        session.sendReply(reply);
     }
 
     /**

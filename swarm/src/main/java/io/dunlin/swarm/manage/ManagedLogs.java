@@ -3,7 +3,6 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
@@ -27,6 +26,9 @@ import java.util.stream.Stream;
 record ManagedLogs(ClusterMember member) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** The timeout for a page, for which a container engine may have to scan the whole log. */
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
+
     /** Marks a cursor that holds the position of a {@link TaskOutput}. */
     private static final String PLAIN_CURSOR = "output:";
 
@@ -40,7 +42,7 @@ record ManagedLogs(ClusterMember member) {
             return plainPage(manager, task, query.cursor().substring(PLAIN_CURSOR.length()), query);
         }
         var request = new LogRequest(id, query);
-        byte[] response = query(manager, task, request.toBytes());
+        byte[] response = query(manager, task, request.toBytes(), PAGE_TIMEOUT);
         boolean isOldNode = LogRequest.isJson(response);
         if (response.length > 0 && !isOldNode) {
             return request.page(response);
@@ -72,18 +74,18 @@ record ManagedLogs(ClusterMember member) {
     private static TaskOutput output(ClusterStore manager, TaskEntry task, String position, int lines, int maxBytes)
             throws IOException {
         byte[] request = new OutputRequest(task.id(), position, lines, maxBytes).toBytes();
-        return OutputRequest.response(query(manager, task, request));
+        return OutputRequest.response(query(manager, task, request, TIMEOUT));
     }
 
     /** Sends a request to the task's node, and throws {@link SocketTimeoutException} if there is no response. */
-    private static byte[] query(ClusterStore manager, TaskEntry task, byte[] request) throws IOException {
+    private static byte[] query(ClusterStore manager, TaskEntry task, byte[] request, Duration limit)
+            throws IOException {
         try {
-            return manager.queryNode(task.node(), request, TIMEOUT);
+            return manager.queryNode(task.node(), request, limit);
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            String node = manager.read(state -> state.node(task.node()))
-                    .map(NodeEntry::name)
+            String node = manager.read(state -> state.node(task.node()).map(state.nodeNames()::displayName))
                     .orElse(task.node());
             var timeout = new SocketTimeoutException("node " + node + " did not respond in time");
             timeout.initCause(e);

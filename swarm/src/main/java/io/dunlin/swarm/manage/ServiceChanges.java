@@ -169,7 +169,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             if (settings.isEmpty()) {
                 throw new IllegalStateException(
                         "service " + before.name()
-                                + " cannot be rolled back: it has no previous specification, or that specification used a secret, config or network that has been removed");
+                                + " cannot be rolled back: it has no previous specification, it has already been rolled back automatically, or that specification used a secret, config or network that has been removed");
             }
             return before.settings(settings);
         });

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Counts the failures of an update's new tasks, and pauses, rolls back or completes the update. */
 record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
@@ -45,7 +46,10 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     && !isRollback
                     && plan.settings.containsKey(ServiceEntry.PREVIOUS_RUN)) {
                 var rollback = new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0);
-                return Optional.of(ServiceTasks.rollBack(plan.updatedSettings(), rollback));
+                var settings = new TreeMap<>(ServiceTasks.rollBack(plan.updatedSettings(), rollback));
+                // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
+                settings.remove(ServiceEntry.PREVIOUS_RUN);
+                return Optional.of(settings);
             }
             plan.setProgress(new UpdateProgress(
                     isRollback ? State.ROLLBACK_PAUSED : State.PAUSED,

@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.Availability;
@@ -117,6 +118,9 @@ class RollingUpdateTest {
         agents.fails = (_, _) -> true;
         agents.run(60);
         assertThat(agents.progress().state()).isEqualTo(State.ROLLBACK_PAUSED);
+        assertThat(ServiceTasks.rollBack(agents.swarm.service().settings(), 0))
+                .as("a manual rollback to the failed version")
+                .isEmpty();
     }
 
     @Test
