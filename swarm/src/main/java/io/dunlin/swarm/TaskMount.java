@@ -117,6 +117,10 @@ public final class TaskMount {
         if (text.matches("(?s)[\\s\"]*[A-Za-z-]+\\s*[=,].*")) {
             return new TaskMount(Fields.parse(text));
         }
+        // The errors below quote the text, and a volume option can be a password.
+        require(
+                !text.toLowerCase(Locale.ROOT).contains("volume-opt"),
+                "volume-opt needs the long form: type=volume,source=NAME,target=PATH,volume-opt=KEY=VALUE");
         require(
                 text.matches("[^:]+:[^:]+(:r[ow])?"),
                 "\"" + text + "\": expected type=volume,source=NAME,target=PATH or SOURCE:TARGET[:ro]");
@@ -158,8 +162,10 @@ public final class TaskMount {
             }
             default ->
                 throw new IllegalArgumentException(
-                        "unknown field \"" + key
-                                + "\": expected type, source, target, readonly, bind-propagation, volume-driver, volume-opt, volume-label, volume-nocopy, tmpfs-size or tmpfs-mode");
+                        (driverOptions.isEmpty()
+                                        ? "unknown field \"" + key + "\""
+                                        : "unknown field after a volume-opt, which needs double quotes if it contains a comma")
+                                + ": expected type, source, target, readonly, bind-propagation, volume-driver, volume-opt, volume-label, volume-nocopy, tmpfs-size or tmpfs-mode");
         }
     }
 

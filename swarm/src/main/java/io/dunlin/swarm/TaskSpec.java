@@ -178,6 +178,9 @@ public final class TaskSpec {
             throw new IllegalArgumentException(
                     "variable \"" + name.split("=", -1)[0] + "\": its name must not be empty or contain \"=\"");
         }
+        if (environment().contains(name + "=" + value)) {
+            return this; // Moving the variable to the end would count as a change, and replace the tasks.
+        }
         var all = new ArrayList<>(withoutVariable(name));
         all.add(name + "=" + value);
         return with(ENVIRONMENT, all);
@@ -185,7 +188,8 @@ public final class TaskSpec {
 
     /** Removes an environment variable. */
     public TaskSpec noEnvironment(String name) {
-        return with(ENVIRONMENT, withoutVariable(name));
+        List<String> others = withoutVariable(name);
+        return others.equals(environment()) ? this : with(ENVIRONMENT, others);
     }
 
     private List<String> withoutVariable(String name) {
@@ -240,6 +244,9 @@ public final class TaskSpec {
         if (kind().equals(PROGRAM) && secret.target().startsWith("/")) {
             throw new IllegalArgumentException("secret " + secret.source() + ", target " + secret.target()
                     + ": a program's secrets are always in " + TaskSecret.DIRECTORY + ", so specify only a file name");
+        }
+        if (secrets().contains(secret)) {
+            return this;
         }
         return secrets(Stream.concat(
                 secrets().stream().filter(each -> !each.path().equals(secret.path())), Stream.of(secret)));

@@ -43,6 +43,19 @@ class TaskChangeTest {
         assertThat(change("'arguments':[]").applyTo(after).spec().command()).containsExactly("nginx:2");
     }
 
+    @Test
+    void repeatingWhatIsSetChangesNothing() throws JsonProcessingException {
+        Tasks before = change(
+                        "'image':'a','environment':['A=1','B=2'],'secrets':['x','y'],'options':{'network':['name=back,alias=orders']}")
+                .create();
+        Tasks after = change("'environment':['A=1'],'secrets':['x'],'options':{'network':['back']}")
+                .applyTo(before);
+        assertThat(after.spec()).isEqualTo(before.spec());
+
+        Tasks bare = change("'image':'a'").create();
+        assertThat(change("'withoutEnvironment':['A']").applyTo(bare).spec()).isEqualTo(bare.spec());
+    }
+
     @ParameterizedTest
     @CsvSource({"1048576, 1048576", "2048k, 2097152", "64M, 67108864", "64mb, 67108864", "1.5 GiB, 1610612736"})
     void parsesMemorySizesWithUnits(String text, long bytes) throws JsonProcessingException {
@@ -63,6 +76,12 @@ class TaskChangeTest {
             'image':'a','environment':'A=hunter2'     | for "environment": expected an array
             'image':'a','cpus':'Infinity'             | invalid CPU count "Infinity"
             'image':'a','stopGrace':'9999999999999h'  | grace period must be between
+            'image':'a','mounts':['/a:/b','/c:/b/']   | two mounts have the target /b
+            'image':'a','mounts':['/a:/b'],'options':{'mount':['dst=/b']} | two mounts have the target /b
+            'image':'a','options':{'mount':['type:volume,dst=/d,volume-opt=o=hunter2']} | needs the long form
+            'image':'a','options':{'mount':['dst=/d,volume-opt=o=a,hunter2']} | needs double quotes
+            'image':'a','withoutOptions':{'network':['bakc']} | cannot remove network bakc
+            'image':'a','withoutOptions':{'config':['site']}  | cannot remove config site
             'image':'a','memory':'64X'                | memory size "64X": expected
             'image':'a','cpus':'two'                  | CPU count "two": expected
             'image':'a','restart':'always'            | restart condition "always": expected any, on-failure or none

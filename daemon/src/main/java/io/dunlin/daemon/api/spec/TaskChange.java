@@ -80,6 +80,7 @@ public record TaskChange(
     public Tasks applyTo(Tasks before) {
         try {
             TaskSpec spec = workload.applyTo(before.spec());
+            inputs.requireDistinctTargets(optionChange.values(TaskOption.MOUNT));
             for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
                 spec = TaskInputs.withoutPlainMount(spec, mount.target());
             }

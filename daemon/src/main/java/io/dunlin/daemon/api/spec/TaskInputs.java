@@ -1,12 +1,15 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The part of a {@link TaskChange} that adds and removes environment variables, bind mounts and secrets. Removals are applied before additions.
@@ -99,6 +102,19 @@ public record TaskInputs(
             }
         }
         return spec;
+    }
+
+    /** Rejects a change that adds two mounts at one path, because the second would silently replace the first. */
+    void requireDistinctTargets(List<TaskMount> otherMounts) {
+        var targets = new HashSet<String>();
+        Stream.concat(
+                        mounts.stream().filter(mount -> mount.contains(":")).map(mount -> normalize(targetOf(mount))),
+                        otherMounts.stream().map(TaskMount::target))
+                .filter(target -> !targets.add(target))
+                .findFirst()
+                .ifPresent(target -> {
+                    throw new BadInput("two mounts have the target " + target + ": remove one");
+                });
     }
 
     /** Removes the plain bind mounts at a path. A specification without any is returned unchanged. */

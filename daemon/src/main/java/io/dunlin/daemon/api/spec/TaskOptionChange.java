@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.NetworkAttachment;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ public record TaskOptionChange(
             TaskOption<?> option = named(removal.getKey());
             spec = removal.getValue().isEmpty() ? spec.unset(option) : spec;
             for (String key : removal.getValue()) {
-                spec = spec.remove(option, key);
+                spec = remove(spec, option, key);
             }
         }
         for (String name : options.keySet()) {
@@ -87,9 +88,27 @@ public record TaskOptionChange(
         }
         TaskSpec spec = before;
         for (T value : values) {
-            spec = spec.set(option, value);
+            spec = isAttached(spec, value) ? spec : spec.set(option, value);
         }
         return spec;
+    }
+
+    /** Returns whether the value names a network that the tasks have. Adding it again must not drop its aliases. */
+    private static boolean isAttached(TaskSpec spec, Object value) {
+        return value instanceof NetworkAttachment(String name, List<String> aliases)
+                && aliases.isEmpty()
+                && spec.all(TaskOption.NETWORK).stream()
+                        .anyMatch(each -> each.name().equalsIgnoreCase(name));
+    }
+
+    /** Removes a value. A network or config must exist, or a typo would leave the tasks with access to it. */
+    private static TaskSpec remove(TaskSpec before, TaskOption<?> option, String key) {
+        TaskSpec after = before.remove(option, key);
+        if (after.equals(before) && (option == TaskOption.NETWORK || option == TaskOption.CONFIG)) {
+            throw new BadInput("cannot remove " + option + " " + key
+                    + ": expected the name of one that the service uses " + before.all(option));
+        }
+        return after;
     }
 
     /** Removes from both lists each capability that this change puts into one list while it was in the other. */
