@@ -107,12 +107,12 @@ record RollingUpdate(ServicePlan plan, TaskInspector inspector) {
 
     /**
      * Returns whether an outdated task can be replaced even if no other task is healthy. Once new tasks have failed, one
-     * that is merely starting may be the service's best hope.
+     * that is merely starting or restarting may be the service's best hope.
      */
     private boolean isExpendable(TaskEntry task) {
         if (TaskInspector.isFinished(task) || inspector.isCrashLooping(task) || !inspector.isReachable(task)) {
             return true;
         }
-        return !inspector.isServing(task) && (plan.failed.isEmpty() || inspector.hasFailed(task));
+        return !inspector.isServing(task) && plan.failed.isEmpty();
     }
 }
