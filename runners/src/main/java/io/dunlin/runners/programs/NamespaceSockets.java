@@ -13,6 +13,7 @@ public final class NamespaceSockets {
     private static final List<String> TCP = List.of("tcp", "tcp6");
     private static final List<String> UDP = List.of("udp", "udp6");
     private static final String ESTABLISHED = "01";
+    private static final String SYN_RECEIVED = "03";
     private static final String LISTEN = "0A";
     private static final String NAMESPACE = "ns/net";
     private static final int HEX = 16;
@@ -37,7 +38,7 @@ public final class NamespaceSockets {
         return sockets(pid, UDP).stream().anyMatch(socket -> socket.port() == port);
     }
 
-    /** Returns whether a remote peer has an established TCP connection to a listening port in the namespace. */
+    /** Returns whether a remote peer has or is opening a TCP connection to a listening port in the namespace. */
     public static boolean hasInboundConnections(long pid) {
         List<Socket> all = sockets(pid, TCP);
         Set<Integer> listening = all.stream()
@@ -45,9 +46,10 @@ public final class NamespaceSockets {
                 .map(Socket::port)
                 .collect(Collectors.toSet());
         return all.stream()
-                .anyMatch(socket -> socket.state().equals(ESTABLISHED)
-                        && listening.contains(socket.port())
-                        && !isLoopback(socket.peer()));
+                .anyMatch(socket ->
+                        (socket.state().equals(ESTABLISHED) || socket.state().equals(SYN_RECEIVED))
+                                && listening.contains(socket.port())
+                                && !isLoopback(socket.peer()));
     }
 
     /**

@@ -51,6 +51,13 @@ final class TaskRun {
     /** The time allowed for a change of a backend's state to propagate to all nodes. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
+    /**
+     * How long a busy task must have had no connections before it is stopped. A connection that a node has sent to the
+     * task may not be visible yet: a lost SYN is retransmitted after a second, and the routing mesh takes as long to
+     * fall back from a client's address to its own.
+     */
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
+
     /** The maximum drain timeout that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
 
@@ -235,10 +242,17 @@ final class TaskRun {
         // Connections survive the second grace period too, in which the signaled task finishes its requests.
         context.attachments()
                 .drain(Collections.min(List.of(grace.multipliedBy(2).plus(PROPAGATION_DELAY), MAX_DRAIN)));
-        long end = host.nanoClock().getAsLong() + grace.toNanos();
-        host.pause().sleep(Collections.min(List.of(grace, PROPAGATION_DELAY)));
-        while (!task.isIdle() && !ended.isDone() && host.nanoClock().getAsLong() - end < 0) {
+        long now = host.nanoClock().getAsLong();
+        long end = now + grace.toNanos();
+        long quietAt = now + PROPAGATION_DELAY.toNanos();
+        while (now - end < 0 && !ended.isDone()) {
+            if (!task.isIdle()) {
+                quietAt = now + QUIET_PERIOD.toNanos();
+            } else if (now - quietAt >= 0) {
+                return;
+            }
             host.pause().sleep(POLL_INTERVAL);
+            now = host.nanoClock().getAsLong();
         }
     }
 }

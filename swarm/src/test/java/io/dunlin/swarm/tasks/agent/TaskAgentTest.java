@@ -295,6 +295,25 @@ class TaskAgentTest {
     }
 
     @Test
+    void aBusyTaskIsNotStoppedWhileAConnectionMayStillBeOnItsWay() {
+        hasConnections = true;
+        schedule(PROGRAM.stop(null, Duration.ofSeconds(10)));
+        advanceUntilRunning();
+        removeService();
+        var _ = time.sleepOf(task().id());
+        time.advance(Duration.ofSeconds(2));
+        var _ = time.sleepOf(task().id());
+
+        hasConnections = false;
+        time.advance(Duration.ofMillis(1400));
+        var _ = time.sleepOf(task().id());
+        assertThat(runs.getFirst().isStopped).isFalse();
+
+        time.advance(Duration.ofMillis(200));
+        await(() -> swarm.tasks().isEmpty());
+    }
+
+    @Test
     void aTaskThatCannotBeStoppedIsNotReportedAsStopped() {
         schedule(PROGRAM);
         advanceUntilRunning();
