@@ -138,7 +138,8 @@ class ServiceContainersNamespaceTest {
                 "sh",
                 "-c",
                 "cat /proc/self/cgroup /run/secrets/*; stat -c ' %a' /run/secrets/*; stat -fc %T /run/secrets; ls /run/dunlin-secrets");
-        await(host::logTail, () -> host.overlay("service", "ps", "job").contains("complete"));
+        // The last command must be denied, so the task fails with its exit code.
+        await(host::logTail, () -> host.overlay("service", "ps", "job").matches("(?s).*failed .*exit code 2.*"));
         assertThat(host.overlay("service", "logs", "job"))
                 .containsPattern(":.*/dunlin/[0-9a-z]{25}")
                 .contains("| turnstone 400", "| tmpfs", "Permission denied");
