@@ -106,10 +106,6 @@ public record EncodedTaskSpec(List<String> secrets, List<Network> networks, bool
         return text.startsWith(prefix, start) ? Math.max(start, text.indexOf('\n', start) + 1) : start;
     }
 
-    public static boolean hasSecrets(String text) {
-        return text.startsWith(SECRETS_PREFIX);
-    }
-
     /** Returns the lowest state format level that the swarm and a node need to run a task with this specification. */
     public static int minLevel(String text) {
         int secretsEnd = secretsEnd(text);
