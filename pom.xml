@@ -46,6 +46,7 @@
     <module>swarm</module>
     <module>docker</module>
     <module>runners</module>
+    <module>engine-api</module>
     <module>daemon</module>
     <module>agent</module>
     <module>cli</module>

@@ -108,6 +108,11 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>engine-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>daemon</artifactId>
         <version>${project.version}</version>
       </dependency>

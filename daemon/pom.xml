@@ -65,6 +65,10 @@
       <artifactId>runners</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>engine-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

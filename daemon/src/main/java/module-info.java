@@ -3,6 +3,7 @@ module io.dunlin.daemon {
     requires com.fasterxml.jackson.databind;
     requires com.fasterxml.jackson.dataformat.yaml;
     requires io.dunlin.docker;
+    requires io.dunlin.engine;
     requires io.dunlin.metrics;
     requires transitive io.dunlin.node;
     requires io.dunlin.runners;

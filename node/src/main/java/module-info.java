@@ -16,7 +16,8 @@ module io.dunlin.node {
             io.dunlin.swarm;
     exports io.dunlin.node.local to
             io.dunlin.daemon,
-            io.dunlin.docker;
+            io.dunlin.docker,
+            io.dunlin.engine;
     exports io.dunlin.node.managers to
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
