@@ -83,6 +83,13 @@ public final class TaskOption<T> {
                     NetworkAttachment::parse)
             .keyedBy(network -> network.name().toLowerCase(Locale.ROOT), name -> name.toLowerCase(Locale.ROOT));
 
+    /**
+     * Isolates the task in the ingress network. There, it neither reaches nor resolves other tasks or virtual IPs, and
+     * only the routing mesh reaches it. Its other networks and its outbound traffic are not affected.
+     */
+    public static final TaskOption<Boolean> ISOLATED =
+            flag("isolated", "Allow only published ports and outbound traffic in the ingress network");
+
     /** The task's host name. */
     public static final TaskOption<String> HOSTNAME =
             text("hostname", "NAME", "Host name of each task", Values::hostNameTemplate);
@@ -135,6 +142,14 @@ public final class TaskOption<T> {
     public static final TaskOption<Boolean> READ_ONLY =
             flag("read-only", "Make the container's root file system read-only").imagesOnly();
 
+    /**
+     * Gives the task the node's Engine API socket in place of a bind mount of {@code /var/run/docker.sock} or
+     * {@code /run/docker.sock}. Has no effect without such a mount.
+     */
+    public static final TaskOption<Boolean> ENGINE_API = flag(
+                    "engine-api", "Replace a mount of /var/run/docker.sock with the node's Engine API socket")
+            .imagesOnly();
+
     // The process
 
     /** Replaces the image's entrypoint. An empty list clears it. */
@@ -145,6 +160,34 @@ public final class TaskOption<T> {
     /** Runs the engine's init process in the container, which forwards signals and reaps child processes. */
     public static final TaskOption<Boolean> INIT = flag(
                     "init", "Run an init process that forwards signals and reaps children")
+            .imagesOnly();
+
+    /** The supplementary groups of the container's user, each a name or a number. */
+    public static final TaskOption<String> GROUP = text("group", "GROUP", "Add a supplementary group", Values::word)
+            .distinct()
+            .imagesOnly();
+
+    /** Allocates a pseudo-terminal, which merges the task's standard error into its standard output. */
+    public static final TaskOption<Boolean> TTY =
+            flag("tty", "Allocate a pseudo-terminal").imagesOnly();
+
+    /** Keeps the container's standard input open. */
+    public static final TaskOption<Boolean> OPEN_STDIN =
+            flag("open-stdin", "Keep standard input open").imagesOnly();
+
+    /** The maximum number of processes and threads in the container. Zero means unlimited. */
+    public static final TaskOption<Integer> LIMIT_PIDS = count(
+                    "limit-pids", "Maximum number of processes and threads (default: unlimited)")
+            .imagesOnly();
+
+    /** The adjustment of the container's score for the kernel's OOM killer, from -1000 to 1000. */
+    public static final TaskOption<Integer> OOM_SCORE_ADJ = text(
+                    "oom-score-adj", "NUMBER", "Adjust the OOM killer's score, from -1000 to 1000", Values::oomScore)
+            .imagesOnly();
+
+    /** Prevents the container's processes from gaining privileges, for example through a setuid program. */
+    public static final TaskOption<Boolean> NO_NEW_PRIVILEGES = flag(
+                    "no-new-privileges", "Prevent processes from gaining privileges")
             .imagesOnly();
 
     /** The Linux capabilities to add, in upper case and without the prefix {@code CAP_}, or {@code ALL}. */
@@ -200,6 +243,7 @@ public final class TaskOption<T> {
             RESTART_MAX_ATTEMPTS,
             RESTART_WINDOW,
             NETWORK,
+            ISOLATED,
             HOSTNAME,
             HOST,
             DNS,
@@ -208,8 +252,15 @@ public final class TaskOption<T> {
             MOUNT,
             CONFIG,
             READ_ONLY,
+            ENGINE_API,
             ENTRYPOINT,
             INIT,
+            GROUP,
+            TTY,
+            OPEN_STDIN,
+            LIMIT_PIDS,
+            OOM_SCORE_ADJ,
+            NO_NEW_PRIVILEGES,
             CAP_ADD,
             CAP_DROP,
             ULIMIT,

@@ -69,6 +69,7 @@ class TaskOptionTest {
             restart-delay   | 5                              | such as 500ms
             restart-window  | 9000h                          | the maximum is 8760h
             health-interval | 5us                            | at least 1ms
+            oom-score-adj   | -1001                          | from -1000 to 1000
             cap-drop        | NET_ADMN                       | a Linux capability
             ulimit          | nofile=9:1                     | between 0 and the hard limit
             sysctl          | net.a/../../b=1                | NAME=VALUE

@@ -41,6 +41,7 @@ final class ContainerConfig {
         spec.user().ifPresent(user -> container.put("User", user));
         spec.stopSignal().ifPresent(signal -> container.put("StopSignal", "SIG" + signal));
         spec.get(TaskOption.HOSTNAME).ifPresent(name -> container.put("Hostname", name));
+        container.put("Tty", spec.isSet(TaskOption.TTY)).put("OpenStdin", spec.isSet(TaskOption.OPEN_STDIN));
         // The node runs the health check itself.
         container.putObject("Healthcheck").putArray("Test").add("NONE");
         addLabels(task, run, container.putObject("Labels"));
@@ -75,6 +76,13 @@ final class ContainerConfig {
     private static void addLimits(TaskSpec spec, ObjectNode host) {
         spec.cpus().ifPresent(cpus -> host.put("NanoCpus", Math.round(cpus * NANO)));
         spec.memory().ifPresent(memory -> host.put("Memory", memory));
+        spec.get(TaskOption.LIMIT_PIDS).filter(pids -> pids > 0).ifPresent(pids -> host.put("PidsLimit", pids));
+        spec.get(TaskOption.OOM_SCORE_ADJ).ifPresent(score -> host.put("OomScoreAdj", score));
+        spec.all(TaskOption.GROUP)
+                .forEach(group -> host.withArrayProperty("GroupAdd").add(group));
+        if (spec.isSet(TaskOption.NO_NEW_PRIVILEGES)) {
+            host.withArrayProperty("SecurityOpt").add("no-new-privileges");
+        }
         host.put("ReadonlyRootfs", spec.isSet(TaskOption.READ_ONLY));
         List<String> added = spec.all(TaskOption.CAP_ADD);
         added.forEach(capability -> host.withArrayProperty("CapAdd").add(capability));

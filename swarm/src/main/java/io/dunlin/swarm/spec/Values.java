@@ -38,6 +38,13 @@ public final class Values {
         return Integer.parseInt(text.strip());
     }
 
+    public static int oomScore(String text) {
+        if (!text.strip().matches("-?([0-9]{1,3}|1000)")) {
+            throw unexpected(text, "a whole number from -1000 to 1000");
+        }
+        return Integer.parseInt(text.strip());
+    }
+
     /** Parses a health check period, where 0 selects the default. */
     public static Duration interval(String text) {
         Duration interval = Durations.parse(text);
