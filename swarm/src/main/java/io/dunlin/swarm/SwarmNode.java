@@ -184,6 +184,21 @@ public final class SwarmNode implements AutoCloseable {
         return node.swarm();
     }
 
+    /** Returns this node's ID in the swarm. */
+    public String id() {
+        return node.agent().nodeId();
+    }
+
+    /** Returns whether this node is currently a manager. */
+    public boolean isManager() {
+        return node.agent().isManager();
+    }
+
+    /** Returns the addresses of the managers that this node knows, as {@code HOST:PORT}. */
+    public List<String> managers() {
+        return node.agent().managers();
+    }
+
     /** Returns the underlying overlay node, with its peers, counters, traces and joined networks. */
     public OverlayNode overlay() {
         return node.node();

@@ -70,6 +70,10 @@ public final class EmbeddedNode implements Closeable {
         return node;
     }
 
+    public SwarmAgent agent() {
+        return agent;
+    }
+
     public Swarm swarm() {
         return agent.swarm();
     }

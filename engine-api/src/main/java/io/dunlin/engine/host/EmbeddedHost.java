@@ -1,0 +1,59 @@
+package io.dunlin.engine.host;
+
+import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.SwarmNode;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The host of an Engine API that an application serves for its own {@link SwarmNode}. */
+public final class EmbeddedHost implements EngineHost {
+    private final SwarmNode node;
+    private final @Nullable Path engineSocket;
+    private final Consumer<String> log;
+
+    /**
+     * Creates the host. The caller still owns the node.
+     *
+     * @param engineSocket the socket of the container engine that gets all other requests, or null for none
+     */
+    public EmbeddedHost(SwarmNode node, @Nullable Path engineSocket, Consumer<String> log) {
+        this.node = node;
+        this.engineSocket = engineSocket;
+        this.log = log;
+    }
+
+    @Override
+    public LocalNode local() {
+        return new LocalNode(
+                LocalNode.State.ACTIVE,
+                node.id(),
+                Objects.toString(node.overlay().config().dataPath(), ""),
+                node.isManager(),
+                node.managers(),
+                node.swarm().trouble());
+    }
+
+    @Override
+    public Optional<Swarm> swarm() {
+        return Optional.of(node.swarm());
+    }
+
+    @Override
+    public Optional<OverlayNode> overlay() {
+        return Optional.of(node.overlay());
+    }
+
+    @Override
+    public Optional<Path> engineSocket() {
+        return Optional.ofNullable(engineSocket);
+    }
+
+    @Override
+    public void log(String line) {
+        log.accept(line);
+    }
+}
