@@ -28,6 +28,7 @@ public final class ServiceDefinition {
     private final @Nullable TaskSpec tasks;
     private final Replicas replicas;
     private final Map<String, String> labels;
+    private final Map<String, String> annotations;
     private final @Nullable RegistryCredentials credentials;
 
     private ServiceDefinition(
@@ -37,6 +38,7 @@ public final class ServiceDefinition {
             @Nullable TaskSpec tasks,
             Replicas replicas,
             Map<String, String> labels,
+            Map<String, String> annotations,
             @Nullable RegistryCredentials credentials) {
         this.spec = spec;
         this.network = network;
@@ -44,47 +46,56 @@ public final class ServiceDefinition {
         this.tasks = tasks;
         this.replicas = replicas;
         this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+        this.annotations = Collections.unmodifiableSortedMap(new TreeMap<>(annotations));
         this.credentials = credentials;
     }
 
     /** Returns the definition of a service without tasks, published ports or labels. */
     public static ServiceDefinition of(ServiceSpec spec) {
-        return new ServiceDefinition(spec, null, List.of(), null, Replicas.of(1), Map.of(), null);
+        return new ServiceDefinition(spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null);
     }
 
     /** Sets the ports, load balancing and health check. An update cannot change the name, the mode or the virtual IPs. */
     public ServiceDefinition spec(ServiceSpec other) {
-        return new ServiceDefinition(other, network, published, tasks, replicas, labels, credentials);
+        return new ServiceDefinition(other, network, published, tasks, replicas, labels, annotations, credentials);
     }
 
     /** Sets the network of a new service, unless its tasks list their {@linkplain TaskOption#NETWORK networks}. The default is the only network other than the ingress network, or the ingress network if there is no other. */
     public ServiceDefinition network(@Nullable String other) {
-        return new ServiceDefinition(spec, other, published, tasks, replicas, labels, credentials);
+        return new ServiceDefinition(spec, other, published, tasks, replicas, labels, annotations, credentials);
     }
 
     /** Sets the published ports. A port without a number is assigned the first free port starting at 30000. */
     public ServiceDefinition published(List<PublishedPort> other) {
-        return new ServiceDefinition(spec, network, other, tasks, replicas, labels, credentials);
+        return new ServiceDefinition(spec, network, other, tasks, replicas, labels, annotations, credentials);
     }
 
     /** Sets what the tasks run. A changed specification starts a rolling update. */
     public ServiceDefinition tasks(TaskSpec other) {
-        return new ServiceDefinition(spec, network, published, other, replicas, labels, credentials);
+        return new ServiceDefinition(spec, network, published, other, replicas, labels, annotations, credentials);
     }
 
     /** Sets the scheduling settings. The default is one replica. */
     public ServiceDefinition replicas(Replicas other) {
-        return new ServiceDefinition(spec, network, published, tasks, other, labels, credentials);
+        return new ServiceDefinition(spec, network, published, tasks, other, labels, annotations, credentials);
     }
 
     /** Replaces the labels of the service. Changing them does not replace any task. */
     public ServiceDefinition labels(Map<String, String> other) {
-        return new ServiceDefinition(spec, network, published, tasks, replicas, other, credentials);
+        return new ServiceDefinition(spec, network, published, tasks, replicas, other, annotations, credentials);
+    }
+
+    /**
+     * Replaces the annotations: strings that the managers store for a client, such as the fields of Docker's API that
+     * have no effect. They are not sent to workers, and changing them does not replace any task.
+     */
+    public ServiceDefinition annotations(Map<String, String> other) {
+        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, other, credentials);
     }
 
     /** Sets the credentials with which nodes pull the image. They are stored like a secret, and cannot be read back. An update without credentials keeps the stored ones. */
     public ServiceDefinition registryCredentials(RegistryCredentials other) {
-        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, other);
+        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, annotations, other);
     }
 
     /** Sets one label of the service. */
@@ -117,6 +128,10 @@ public final class ServiceDefinition {
 
     public Map<String, String> labels() {
         return labels;
+    }
+
+    public Map<String, String> annotations() {
+        return annotations;
     }
 
     /** Returns the credentials that were set on this object, which are never those that the swarm has stored. */

@@ -19,4 +19,8 @@ public interface StoredConfig {
     Map<String, String> labels();
 
     Instant created();
+
+    default Revision revision() {
+        return Revision.first(created());
+    }
 }

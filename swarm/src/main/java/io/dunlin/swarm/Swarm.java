@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node is identified by its name, its ID or a prefix of its ID; a network or service by its name or ID. All
  * methods except {@link #networks}, {@link #services} and {@link #trouble} require a manager: on a worker they throw an
  * {@link IOException} that lists the managers. An {@code IOException} is also thrown if the managers have no quorum or
- * are unreachable. An {@link IllegalStateException} means that the managers rejected the request, and gives the reason.
+ * are unreachable. A {@link SwarmException} means that the managers rejected the request, and gives the reason.
  */
 public interface Swarm {
     /** Returns the ID of the swarm. */
@@ -26,6 +26,11 @@ public interface Swarm {
      * returns an empty string.
      */
     String trouble();
+
+    /** Returns the revision of the swarm's own settings, such as its join tokens and certificate authority. */
+    default Revision revision() throws IOException {
+        return Revision.UNKNOWN;
+    }
 
     // ------------------------------------------------------------------ nodes
 
@@ -56,6 +61,18 @@ public interface Swarm {
 
     /** Replaces all labels of a node. */
     SwarmMember setLabels(String node, Map<String, String> labels) throws IOException;
+
+    /**
+     * Sets the role, the availability and all labels of a node in one step.
+     *
+     * @param expectedIndex the {@linkplain Revision#index index} that the node must still have
+     * @throws SwarmException if the node has another index, or the swarm would lose its quorum
+     */
+    default SwarmMember updateMember(
+            String node, long expectedIndex, SwarmRole role, Availability availability, Map<String, String> labels)
+            throws IOException {
+        throw noRevisions();
+    }
 
     /**
      * Removes a node permanently. Its addresses are released, and all keys are rotated immediately so that it cannot
@@ -139,6 +156,29 @@ public interface Swarm {
     }
 
     /**
+     * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service.
+     *
+     * @param expectedIndex the {@linkplain Revision#index index} that the service must still have
+     * @throws SwarmException if the service has another index
+     */
+    default SwarmService updateService(
+            @Nullable String network, String service, long expectedIndex, UnaryOperator<ServiceDefinition> change)
+            throws IOException {
+        throw noRevisions();
+    }
+
+    /**
+     * Restores the whole {@linkplain SwarmService#previous previous definition} of a service, and replaces its tasks
+     * according to the rollback policy. In contrast, {@link #rollBack} restores only what the tasks run.
+     *
+     * @param expectedIndex the {@linkplain Revision#index index} that the service must still have
+     * @throws SwarmException if the service has another index, or no previous definition
+     */
+    default SwarmService revertService(String service, long expectedIndex) throws IOException {
+        throw noRevisions();
+    }
+
+    /**
      * Replaces the published ports of a service.
      *
      * @param network the service's network, or null to find the service by name only
@@ -206,6 +246,14 @@ public interface Swarm {
     }
 
     /**
+     * Returns the current, {@linkplain SwarmTask#isPending pending} and finished tasks of all services, as of one
+     * moment. Tasks of a removed service are included until they have stopped.
+     */
+    default List<SwarmTask> allTasks() throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support tasks");
+    }
+
+    /**
      * Fetches a page of the log of a current or finished task from its node.
      *
      * @param task the task ID
@@ -252,9 +300,27 @@ public interface Swarm {
      * Creates a secret. The managers store it encrypted and deliver it to the tasks that {@linkplain TaskSpec#secret
      * reference} it. A secret cannot be changed or read back.
      *
-     * @param content the secret's value, 1 to {@value SwarmSecret#MOST_BYTES} bytes
+     * @param content the secret's value, 1 to {@value SwarmSecret#MAX_BYTES} bytes
      */
     default SwarmSecret createSecret(String name, byte[] content) throws IOException {
+        throw noSecrets();
+    }
+
+    /** Creates a secret with labels. */
+    default SwarmSecret createSecret(String name, byte[] content, Map<String, String> labels) throws IOException {
+        throw noSecrets();
+    }
+
+    /**
+     * Replaces the labels of a secret.
+     *
+     * @param expectedIndex the {@linkplain Revision#index index} that the secret must still have
+     * @param content the value that the secret must have, or null not to compare it
+     * @throws SwarmException if the secret has another index or another value
+     */
+    default SwarmSecret updateSecret(
+            String secret, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+            throws IOException {
         throw noSecrets();
     }
 
@@ -290,9 +356,26 @@ public interface Swarm {
         throw noConfigs();
     }
 
+    /**
+     * Replaces the labels of a config.
+     *
+     * @param expectedIndex the {@linkplain Revision#index index} that the config must still have
+     * @param content the content that the config must have, or null not to compare it
+     * @throws SwarmException if the config has another index or other content
+     */
+    default StoredConfig updateConfig(
+            String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+            throws IOException {
+        throw noConfigs();
+    }
+
     /** Removes a config that no service uses, and returns its metadata. */
     default StoredConfig removeConfig(String config) throws IOException {
         throw noConfigs();
+    }
+
+    private static UnsupportedOperationException noRevisions() {
+        return new UnsupportedOperationException("this swarm does not support revisions");
     }
 
     private static UnsupportedOperationException noConfigs() {

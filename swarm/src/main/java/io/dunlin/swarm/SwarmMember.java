@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -55,5 +56,30 @@ public interface SwarmMember {
     /** Returns the labels of the node's container engine. */
     default Map<String, String> engineLabels() {
         return Map.of();
+    }
+
+    /** Returns the node's address in the underlay, or empty if the queried node does not know it. */
+    default Optional<IpAddress> ipAddress() {
+        return Optional.empty();
+    }
+
+    /** Returns the node's version of Dunlin, or an empty string if it has not been reported. */
+    default String version() {
+        return "";
+    }
+
+    /** Returns the processors that tasks can reserve, in billionths of a CPU, or 0 if they have not been reported. */
+    default long nanoCpus() {
+        return 0;
+    }
+
+    /** Returns the memory that tasks can reserve, in bytes, or 0 if it has not been reported. */
+    default long memoryBytes() {
+        return 0;
+    }
+
+    /** Returns the revision of the node's role, availability and labels. */
+    default Revision revision() {
+        return Revision.first(since());
     }
 }

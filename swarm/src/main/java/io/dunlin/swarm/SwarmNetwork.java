@@ -42,6 +42,11 @@ public interface SwarmNetwork {
     /** Returns the endpoints that have an address in this network, across all nodes. */
     List<Attached> attached();
 
+    /** Returns the network's revision. A network cannot be changed. */
+    default Revision revision() {
+        return Revision.UNKNOWN;
+    }
+
     /** An endpoint and the addresses allocated to it. */
     interface Attached {
         /** Returns the name of the endpoint's node. */

@@ -1,18 +1,30 @@
 package io.dunlin.swarm;
 
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * The metadata of a secret. Only tasks can read its content. Only the library implements this interface, and later
  * versions may add methods.
  */
 public interface SwarmSecret {
-    /** The maximum size of a secret, in bytes. */
+    /** The maximum size of a secret while a manager runs version 0.2.0, in bytes. */
     int MOST_BYTES = 32 << 10;
+
+    /** The maximum size of a secret, in bytes. */
+    int MAX_BYTES = 500 << 10;
 
     String id();
 
     String name();
 
     Instant created();
+
+    default Map<String, String> labels() {
+        return Map.of();
+    }
+
+    default Revision revision() {
+        return Revision.first(created());
+    }
 }

@@ -109,12 +109,31 @@ public interface SwarmService {
         return Optional.empty();
     }
 
+    /** Returns the service's {@linkplain ServiceDefinition#annotations(Map) annotations}. Only managers have them. */
+    default Map<String, String> annotations() {
+        return Map.of();
+    }
+
+    /** Returns the service's revision. Only managers have it. */
+    default Revision revision() {
+        return Revision.UNKNOWN;
+    }
+
+    /**
+     * Returns the definition that the service had before its last update, or empty if it has not been updated or has
+     * been rolled back automatically. Only managers have it.
+     */
+    default Optional<ServiceDefinition> previous() {
+        return Optional.empty();
+    }
+
     /** Returns the service's settings. */
     default ServiceDefinition definition() {
         ServiceDefinition plain = ServiceDefinition.of(spec())
                 .network(network())
                 .published(published())
-                .labels(labels());
+                .labels(labels())
+                .annotations(annotations());
         return tasks().map(plain::tasks).map(each -> each.replicas(replicas())).orElse(plain);
     }
 }

@@ -1,6 +1,9 @@
 package io.dunlin.swarm;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -94,5 +97,43 @@ public interface SwarmTask {
     /** Returns how the task ended, or empty if it has not finished. */
     default Optional<Result> result() {
         return Optional.empty();
+    }
+
+    /** Returns the ID of the task's service. */
+    default String serviceId() {
+        return "";
+    }
+
+    /** Returns the ID of the task's node, or an empty string if the task is pending. */
+    default String nodeId() {
+        return "";
+    }
+
+    /** Returns whether the swarm wants the task to run, as opposed to having told it to stop or having replaced it. */
+    default boolean isWanted() {
+        return state() != State.ENDING && result().isEmpty();
+    }
+
+    /**
+     * Returns whether this is a placeholder for a task that no node can run, for the reason that {@link #why} gives. Its
+     * state is {@link State#ASSIGNED} and its node is an empty string. The task that is eventually placed has another ID.
+     * Only {@link Swarm#allTasks} returns placeholders.
+     */
+    default boolean isPending() {
+        return false;
+    }
+
+    /** Returns the task's addresses by network name. A task that has not started or has finished has none. */
+    default Map<String, List<IpAddress>> addresses() {
+        return Map.of();
+    }
+
+    /** Returns the ID of the task's container, or an empty string if it has none or its node has not reported it. */
+    default String containerId() {
+        return "";
+    }
+
+    default Revision revision() {
+        return Revision.first(since());
     }
 }
