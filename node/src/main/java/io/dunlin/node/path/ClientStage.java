@@ -60,20 +60,72 @@ final class ClientStage {
     }
 
     /**
-     * Returns whether the local ingress endpoint may send a client's packet to a local backend. The packet has bypassed
-     * the load balancer, so its flow is recorded here to route the replies.
+     * Returns whether the local ingress endpoint may send a client's packet to a local backend, and records its flow.
+     *
+     * @param isBalanced whether the load balancer has rewritten the packet, and will therefore recognize the replies.
+     *     A TCP connection is recorded even then, because a client can use one port for connections to two nodes, which
+     *     the backend could not distinguish
      */
-    boolean isFromIngress(PacketBatch batch, int index, int vni, long nowNanos) {
-        return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
+    boolean isFromIngress(PacketBatch batch, int index, int vni, boolean isBalanced, long nowNanos) {
+        if (!isBalanced) {
+            return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
+        }
+        if (!isTcp(batch, index)) {
+            return true;
+        }
+        Memory memory = batch.memory();
+        int transport = batch.transport(index);
+        readAddressesToBackend(batch, index);
+        key.ports(
+                UdpHeader.sourcePort(memory, transport),
+                UdpHeader.destinationPort(memory, transport),
+                IpProtocol.TCP,
+                vni);
+        return clients.flows().fromClient(key, LOCAL_INGRESS, TcpHeader.flags(memory, transport), seconds(nowNanos));
     }
 
-    private boolean isFromClient(PacketBatch batch, int index, int vni, Route.Remote route, long nowNanos) {
+    /**
+     * Returns whether a local backend's packet belongs to a TCP connection that entered through another node. Such a
+     * packet must bypass the load balancer, which may have a flow with the same ports from a connection that entered
+     * through this node and was refused or has ended. Also records the progress of connections that entered here.
+     */
+    boolean isToRemoteIngress(PacketBatch batch, int index, int vni, long nowNanos) {
+        if (!isTcp(batch, index) || clients.ingress(vni) == null) {
+            return false;
+        }
+        readAddressesToClient(batch, index);
+        if (!clients.isExternal(key, vni)) {
+            return false;
+        }
+        Route.Remote route = routeToClient(batch, index, vni, seconds(nowNanos));
+        return route != null && !LOCAL_INGRESS.equals(route);
+    }
+
+    private static boolean isTcp(PacketBatch batch, int index) {
+        return batch.protocol(index) == IpProtocol.TCP && batch.transport(index) != PacketBatch.NO_TRANSPORT;
+    }
+
+    private void readAddressesToBackend(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         key.clientHigh = IpHeader.sourceHigh(memory, ip);
         key.clientLow = IpHeader.sourceLow(memory, ip);
         key.backendHigh = IpHeader.destinationHigh(memory, ip);
         key.backendLow = IpHeader.destinationLow(memory, ip);
+    }
+
+    private void readAddressesToClient(PacketBatch batch, int index) {
+        Memory memory = batch.memory();
+        int ip = batch.start(index);
+        key.clientHigh = IpHeader.destinationHigh(memory, ip);
+        key.clientLow = IpHeader.destinationLow(memory, ip);
+        key.backendHigh = IpHeader.sourceHigh(memory, ip);
+        key.backendLow = IpHeader.sourceLow(memory, ip);
+    }
+
+    private boolean isFromClient(PacketBatch batch, int index, int vni, Route.Remote route, long nowNanos) {
+        Memory memory = batch.memory();
+        readAddressesToBackend(batch, index);
         int now = seconds(nowNanos);
         int transport = batch.transport(index);
         if (transport == PacketBatch.NO_TRANSPORT) {
@@ -95,12 +147,7 @@ final class ClientStage {
     /** Returns the route for a backend's packet to a client, or null if there is no such client. */
     @Nullable
     Route toClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
-        Memory memory = batch.memory();
-        int ip = batch.start(index);
-        key.clientHigh = IpHeader.destinationHigh(memory, ip);
-        key.clientLow = IpHeader.destinationLow(memory, ip);
-        key.backendHigh = IpHeader.sourceHigh(memory, ip);
-        key.backendLow = IpHeader.sourceLow(memory, ip);
+        readAddressesToClient(batch, index);
         Route.Remote route = routeToClient(batch, index, vni, seconds(nowNanos));
         if (LOCAL_INGRESS.equals(route)) {
             return clients.ingress(vni);

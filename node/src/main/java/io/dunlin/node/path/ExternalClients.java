@@ -153,6 +153,12 @@ public final class ExternalClients {
         return ingresses.get(vni, 0, 0);
     }
 
+    /** Returns whether the flow is between a local backend and an address outside its network. */
+    boolean isExternal(ClientKey key, int vni) {
+        Backend backend = backends.get(vni, key.backendHigh, key.backendLow);
+        return backend != null && !backend.isInside(key.clientHigh, key.clientLow);
+    }
+
     /** Returns whether a local backend may receive packets of the given external flow. */
     boolean mayReach(ClientKey key, ServiceTable services) {
         Backend backend = backends.get(key.vni(), key.backendHigh, key.backendLow);

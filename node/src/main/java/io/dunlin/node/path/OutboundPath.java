@@ -317,9 +317,8 @@ public final class OutboundPath {
             case Route.Local local -> {
                 boolean isFromIngress = isExternalSource
                         && hasServices
-                        && !isRewritten
                         && own.equals(services.clients().ingress(vni));
-                if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, nowNanos)) {
+                if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, isRewritten, nowNanos)) {
                     batch.drop(i, DropReason.SPOOFED_SOURCE);
                 } else if (fits(i, own, network, nowNanos)) {
                     egress.toDevice(i, local);
@@ -360,6 +359,9 @@ public final class OutboundPath {
      */
     private boolean balance(int i, Route.Local own, int vni, @Nullable PacketTrace trace, long nowNanos) {
         isRewritten = false;
+        if (services.clients().isToRemoteIngress(batch, i, vni, nowNanos)) {
+            return true;
+        }
         return switch (services.outbound(batch, i, vni, nowNanos)) {
             case PASSED -> true;
             case REWRITTEN -> {

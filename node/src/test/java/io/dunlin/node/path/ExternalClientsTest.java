@@ -3,6 +3,7 @@ package io.dunlin.node.path;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.ServiceTable;
@@ -10,6 +11,7 @@ import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -17,6 +19,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,7 @@ class ExternalClientsTest {
     private static final int VNI = 7;
     private static final String CLIENT = "203.0.113.10";
     private static final String WEB = "10.0.0.3";
+    private static final String VIP = "10.0.0.80";
     private static final String DB = "10.0.0.4";
 
     private final SimulatedUnderlay underlay = new SimulatedUnderlay(1);
@@ -116,6 +120,53 @@ class ExternalClientsTest {
         receive(other, CLIENT, WEB, tcp(4000, 80, Transport.ACK));
         assertThat(node.arrived("web")).hasSize(1);
         assertThat(node.counters.drops()).isEqualTo(Map.of(DropReason.SPOOFED_SOURCE, 1L));
+    }
+
+    /** Adds this node's ingress endpoint, and a virtual IP whose only backend is "web". */
+    private void publishHere() {
+        var address = IpAddress.parse("10.0.0.11");
+        node.local(VNI, "ingress", address.toString());
+        Route route = Objects.requireNonNull(node.table.route(VNI, address.high(), address.low()));
+        node.services.clients().setIngress(new Vni(VNI), (Route.Local) route);
+        var web = Service.named(new Vni(VNI), "web").vip(VIP).backend(Backend.of("web", "here", IpAddress.parse(WEB)));
+        node.services.table().setRelease(node.services.table().getPlain().with(edit -> edit.putService(web)));
+    }
+
+    private void connectHere() {
+        node.send(
+                "ingress",
+                VNI,
+                Ipv4Packet.of(CLIENT, VIP)
+                        .carrying(tcp(4000, 80, Transport.SYN))
+                        .bytes());
+    }
+
+    private void answer(int flags) {
+        answer(Ipv4Packet.of(WEB, CLIENT).carrying(tcp(80, 4000, flags)).bytes());
+    }
+
+    @Test
+    void theSameClientPortOnTheBackendsNodeDoesNotTakeAConnectionOver() {
+        publishHere();
+        receive(one, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
+        connectHere();
+        assertThat(node.arrived("web")).hasSize(1);
+
+        answer(Transport.SYN | Transport.ACK);
+        assertThat(PathFixture.takeAll(one)).hasSize(1);
+        assertThat(node.arrived("ingress")).isEmpty();
+    }
+
+    @Test
+    void anotherMemberCannotTakeOverAConnectionThatEnteredOnTheBackendsNode() {
+        publishHere();
+        connectHere();
+        receive(one, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
+        assertThat(node.arrived("web")).hasSize(1);
+
+        answer(Transport.SYN | Transport.ACK);
+        assertThat(node.arrived("ingress")).hasSize(1);
+        assertThat(one.waiting()).isZero();
     }
 
     @Test
