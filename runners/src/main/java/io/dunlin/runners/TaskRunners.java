@@ -50,4 +50,14 @@ public final class TaskRunners {
     public static TaskRunner containers(Path socket) {
         return ContainerTasks.ofSocket(socket);
     }
+
+    /**
+     * Like {@link #containers(Path)}, for a node that serves the Engine API.
+     *
+     * @param engineApi the node's Engine API socket, which tasks with {@link io.dunlin.swarm.TaskOption#ENGINE_API} get
+     *     in place of the engine's. The engine must see it at the same path
+     */
+    public static TaskRunner containers(Path socket, Path engineApi) {
+        return ContainerTasks.ofSocket(socket).engineApi(engineApi);
+    }
 }

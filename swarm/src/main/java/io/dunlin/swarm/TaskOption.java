@@ -59,6 +59,13 @@ public final class TaskOption<T> {
     public static final TaskOption<Boolean> NO_HEALTHCHECK =
             flag("no-healthcheck", "Disable the health command, including the image's own");
 
+    /**
+     * Reports the task as running even if it listens on none of its service's ports, as Docker does. It still receives
+     * connections only on the ports on which it listens.
+     */
+    public static final TaskOption<Boolean> NO_PORT_WAIT =
+            flag("no-port-wait", "Count a task as running even if it listens on none of its ports");
+
     // Restarts
 
     /** A fixed delay before each restart, which replaces the exponential backoff. */
@@ -239,6 +246,7 @@ public final class TaskOption<T> {
             HEALTH_START_PERIOD,
             HEALTH_START_INTERVAL,
             NO_HEALTHCHECK,
+            NO_PORT_WAIT,
             RESTART_DELAY,
             RESTART_MAX_ATTEMPTS,
             RESTART_WINDOW,

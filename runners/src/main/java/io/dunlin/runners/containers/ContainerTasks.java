@@ -52,6 +52,10 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     private final Path directory;
     private final AtomicInteger polls = new AtomicInteger();
     private volatile Map<String, String> labels = Map.of();
+
+    @SuppressWarnings("unused")
+    private volatile Optional<Path> engineApi = Optional.empty();
+
     private volatile Consumer<String> log = _ -> {};
     private @Nullable HostEngine found; // guarded by this
 
@@ -80,6 +84,15 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
                     + HostEngine.DOCKER + " or " + HostEngine.PODMAN + ", such as /run/docker.sock");
         }
         return new ContainerTasks(List.of(absolute), Objects.requireNonNull(absolute.getParent()));
+    }
+
+    /**
+     * Sets the node's Engine API socket, which tasks with {@link io.dunlin.swarm.TaskOption#ENGINE_API} get in place of
+     * the engine's. The socket need not exist yet. Returns this runner.
+     */
+    public ContainerTasks engineApi(Path socket) {
+        engineApi = Optional.of(socket.toAbsolutePath());
+        return this;
     }
 
     /** Starts the Docker network driver, through which Docker attaches containers. Podman does not need a driver. */
