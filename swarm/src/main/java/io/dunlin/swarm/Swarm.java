@@ -5,6 +5,7 @@ import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -376,6 +377,20 @@ public interface Swarm {
 
     private static UnsupportedOperationException noRevisions() {
         return new UnsupportedOperationException("this swarm does not support revisions");
+    }
+
+    // ------------------------------------------------------------------ events
+
+    /**
+     * Reports each later creation, update and removal of a service, node, network, secret or config, in commit order.
+     * Whether a node is up, reachable or the leader is not in the Raft log, and is sampled once a second. A node reports
+     * events only while it is a manager.
+     *
+     * @param listener called on a thread of the watch, one event at a time. It may block and may call this swarm; a slow
+     *     listener never delays the managers
+     */
+    default SwarmWatch watch(Consumer<SwarmEvent> listener) {
+        throw new UnsupportedOperationException("this swarm does not support events");
     }
 
     private static UnsupportedOperationException noConfigs() {

@@ -74,6 +74,7 @@ public final class Manager implements ClusterStore, Closeable {
     private final SecretCipher secrets;
     private final RootRotation rotation;
     private final LevelUpgrade upgrade;
+    private final StateListeners stateListeners = new StateListeners();
     private volatile boolean hasCaughtUp;
 
     /**
@@ -118,6 +119,7 @@ public final class Manager implements ClusterStore, Closeable {
                             roots.update(state);
                             identity.trust(state.roots());
                             watches.changed(state, concerned);
+                            stateListeners.changed(state);
                         }));
         this.proposer = new Proposer(consensus, setup.book(), rpc, host, setup.commitTimeout());
         this.liveness = new LivenessCheck(consensus, watches, setup.book(), rpc, host);
@@ -271,6 +273,11 @@ public final class Manager implements ClusterStore, Closeable {
     /** Returns the {@linkplain NodeEntry#raftId() Raft ID} under which this manager votes. */
     int raftId() {
         return consensus.identity().self().raftId();
+    }
+
+    @Override
+    public StateListeners stateListeners() {
+        return stateListeners;
     }
 
     @Override

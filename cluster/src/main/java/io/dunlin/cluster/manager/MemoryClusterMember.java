@@ -185,6 +185,11 @@ public final class MemoryClusterMember implements ClusterMember {
         }
 
         @Override
+        public StateListeners stateListeners() {
+            return managers.stateListeners();
+        }
+
+        @Override
         public Optional<String> leader() {
             return managers.managers().keySet().stream().findFirst();
         }

@@ -43,6 +43,7 @@ public final class MemoryManagers {
     private final AesGcmCipher root;
     private final IpamConfig pools;
     private final int dataPathPort;
+    private final StateListeners stateListeners = new StateListeners();
     private final ClusterState state = ClusterState.empty(); // This and the following fields are guarded by this.
     private final Map<String, MemoryClusterMember> members = new LinkedHashMap<>();
     private final List<byte[]> gossipKeys = new ArrayList<>();
@@ -100,6 +101,10 @@ public final class MemoryManagers {
         return new SecretCipher(swarm, () -> Map.of(ROOT, root), host.random());
     }
 
+    StateListeners stateListeners() {
+        return stateListeners;
+    }
+
     private void addKey() {
         var key = new byte[KEY_BYTES];
         host.random().nextBytes(key);
@@ -121,6 +126,7 @@ public final class MemoryManagers {
             members.values().stream()
                     .filter(member -> affected.test(member.node()) || hasStaleAllocations(member))
                     .forEach(this::publish);
+            stateListeners.changed(state);
         }
         return outcome;
     }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 public final class SwarmAgent implements AutoCloseable {
     private final ClusterMember membership;
-    private final Swarm swarm;
+    private final ManagedSwarm swarm;
     private final NetworkAgent networks;
     private final TaskAgent tasks;
     private final Orchestrator orchestrator;
@@ -157,6 +157,7 @@ public final class SwarmAgent implements AutoCloseable {
     /** Stops the agent. Tasks that have not been {@linkplain #stopTasks stopped} keep running, and the next agent adopts them. */
     @Override
     public void close() {
+        swarm.closeWatches();
         orchestrator.close();
         tasks.close();
         networks.close();

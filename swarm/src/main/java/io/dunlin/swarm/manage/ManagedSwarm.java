@@ -12,6 +12,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.StoredConfig;
 import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
@@ -19,11 +20,14 @@ import io.dunlin.swarm.SwarmRole;
 import io.dunlin.swarm.SwarmSecret;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
+import io.dunlin.swarm.SwarmWatch;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.watch.SwarmWatches;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,7 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedConfigs configs;
     private final ManagedLogs logs;
     private final ServiceChanges changes;
+    private final SwarmWatches watches;
 
     /**
      * Creates the swarm management interface for one node.
@@ -52,6 +57,7 @@ public final class ManagedSwarm implements Swarm {
         this.tasks = new ManagedTasks(member, host);
         this.services = new ManagedServices(member, node, tasks);
         this.configs = new ManagedConfigs(member, host);
+        this.watches = new SwarmWatches(member, host);
         this.logs = new ManagedLogs(member);
         this.changes = new ServiceChanges(member, host);
     }
@@ -59,6 +65,16 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public String id() {
         return member.assignments().orElseThrow().view().swarm();
+    }
+
+    @Override
+    public SwarmWatch watch(Consumer<SwarmEvent> listener) {
+        return watches.start(this, listener);
+    }
+
+    /** Ends all watches, because the node is closing. */
+    public void closeWatches() {
+        watches.close();
     }
 
     @Override
