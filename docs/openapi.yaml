@@ -13,6 +13,12 @@ paths:
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /engine-api:
+    get:
+      summary: "Returns the path of the socket on which the node serves Docker's Engine API"
+      responses:
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/EngineApi'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /stats:
     get:
       summary: "Returns packet and byte counters by stage, and drops by reason"
@@ -588,6 +594,11 @@ components:
         managers: {type: array, items: {type: string}}
         trouble: {type: string}
         token: {type: string}
+    EngineApi:
+      type: object
+      properties:
+        socket: {type: string, description: Absent if the node does not serve the Engine API}
+        reason: {type: string, description: Why there is no socket}
     Trust:
       type: object
       properties:

@@ -11,4 +11,6 @@ module io.dunlin.engine {
     requires static transitive org.jspecify;
 
     exports io.dunlin.engine;
+    exports io.dunlin.engine.host to
+            io.dunlin.daemon;
 }

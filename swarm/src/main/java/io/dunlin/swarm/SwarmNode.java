@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +187,7 @@ public final class SwarmNode implements AutoCloseable {
 
     /** Returns this node's ID in the swarm. */
     public String id() {
-        return node.agent().nodeId();
+        return node.agent().cluster().nodeId();
     }
 
     /** Returns whether this node is currently a manager. */
@@ -194,9 +195,14 @@ public final class SwarmNode implements AutoCloseable {
         return node.agent().isManager();
     }
 
-    /** Returns the addresses of the managers that this node knows, as {@code HOST:PORT}. */
-    public List<String> managers() {
-        return node.agent().managers();
+    /** Returns the address of each manager that this node knows, as {@code HOST:PORT}, by node ID. */
+    public Map<String, String> managers() {
+        return node.agent().cluster().managers();
+    }
+
+    /** Returns the settings of the whole swarm. Requires a manager. */
+    public ClusterSettings settings() throws IOException {
+        return node.agent().cluster().settings();
     }
 
     /** Returns the underlying overlay node, with its peers, counters, traces and joined networks. */

@@ -128,11 +128,15 @@ public final class ControlPath {
      * @throws BadInput if the path is too long for a Unix domain socket
      */
     public static Path checked(Path path) {
+        return checked(path, "control socket", "\"control\" in the configuration file");
+    }
+
+    /** Like {@link #checked(Path)}, with the name of another socket and of the setting that moves it. */
+    public static Path checked(Path path, String socket, String setting) {
         int bytes = path.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_PATH_BYTES) {
-            throw new BadInput(
-                    "control socket path " + path + " is too long: it has " + bytes + " bytes, and the maximum is "
-                            + MAX_PATH_BYTES + " (set a shorter one with \"control\" in the configuration file)");
+            throw new BadInput(socket + " path " + path + " is too long: it has " + bytes
+                    + " bytes, and the maximum is " + MAX_PATH_BYTES + " (set a shorter one with " + setting + ")");
         }
         return path.toAbsolutePath();
     }

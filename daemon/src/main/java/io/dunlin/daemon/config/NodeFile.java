@@ -141,6 +141,7 @@ public final class NodeFile {
                 "names",
                 "gateway",
                 "control",
+                "engineApi",
                 "metrics",
                 "ui",
                 "docker",
@@ -212,8 +213,9 @@ public final class NodeFile {
         var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
         // Only validate the web UI address here; NodePlan.ui() parses it again when it is needed.
         var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse);
-        // NodePlan.hasLiveRestore() parses this value again, too.
+        // NodePlan parses the next two values again, too.
         var _ = top.optional("liveRestore", "true", NodeFile::parseBoolean);
+        var _ = top.optional("engineApi", "false", EngineApiSetting::parse);
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
         return new NodePlan(

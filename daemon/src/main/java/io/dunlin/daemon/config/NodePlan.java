@@ -69,6 +69,11 @@ public record NodePlan(
         return Optional.ofNullable(settings.get("ui")).map(ListenAddress::parse);
     }
 
+    /** Returns where to serve Docker's Engine API, if configured. */
+    public Optional<EngineApiSetting> engineApi() {
+        return Optional.ofNullable(settings.get("engineApi")).map(EngineApiSetting::parse);
+    }
+
     /** Returns whether the host's tasks keep running when the daemon stops. */
     public boolean hasLiveRestore() {
         return NodeFile.parseBoolean(settings.getOrDefault("liveRestore", "false"));

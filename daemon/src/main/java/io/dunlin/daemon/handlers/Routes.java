@@ -17,6 +17,7 @@ import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
 import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
+import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.api.request.NodeRequests.GetKeys;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.daemon.api.request.NodeRequests.GetPools;
@@ -76,6 +77,7 @@ public final class Routes {
             var swarm = new SwarmHandler(host);
             var routes = new ArrayList<>(List.of(
                     Route.of(GetSwarm.class, _ -> swarm.status()),
+                    Route.of(GetEngineApi.class, _ -> swarm.engineApi()),
                     Route.of(InitSwarm.class, swarm::init),
                     Route.of(JoinSwarm.class, swarm::join),
                     Route.of(LeaveSwarm.class, swarm::leave),

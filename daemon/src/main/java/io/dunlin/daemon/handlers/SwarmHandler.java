@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.BackUpSwarm;
@@ -13,6 +14,7 @@ import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmAddresses;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.ipam.IpamConfig;
@@ -30,16 +32,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the control API requests for the host's swarm membership, and for the swarm's join tokens, root CA and
- * backups.
+ * backups. The Engine API changes the membership through this class too.
  */
-record SwarmHandler(SwarmHost host) {
+public record SwarmHandler(SwarmHost host) {
     private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
 
     SwarmReply status() {
         return reply(null);
     }
 
-    SwarmReply init(InitSwarm request) throws IOException {
+    EngineApiReply engineApi() {
+        EngineApiStatus status = host.engineApi();
+        return new EngineApiReply(status.socket().map(Path::toString).orElse(null), status.reason());
+    }
+
+    public SwarmReply init(InitSwarm request) throws IOException {
         if (request.forceNewCluster()) {
             host.forceNewCluster();
         } else {
@@ -54,7 +61,7 @@ record SwarmHandler(SwarmHost host) {
         return reply(host.credentials().joinToken(SwarmRole.WORKER));
     }
 
-    SwarmReply join(JoinSwarm request) throws IOException {
+    public SwarmReply join(JoinSwarm request) throws IOException {
         String token = request.token();
         if (token != null) {
             SwarmHost.checkToken(token);
@@ -80,7 +87,7 @@ record SwarmHandler(SwarmHost host) {
         return status();
     }
 
-    SwarmReply leave(LeaveSwarm request) throws IOException {
+    public SwarmReply leave(LeaveSwarm request) throws IOException {
         SwarmReply before = status();
         host.leave(request.force());
         return before;
@@ -91,7 +98,7 @@ record SwarmHandler(SwarmHost host) {
         return status();
     }
 
-    SwarmReply joinToken(GetJoinToken request) throws IOException {
+    public SwarmReply joinToken(GetJoinToken request) throws IOException {
         SwarmRole role = switch (request.role()) {
             case "worker" -> SwarmRole.WORKER;
             case "manager" -> SwarmRole.MANAGER;
@@ -101,7 +108,7 @@ record SwarmHandler(SwarmHost host) {
         return reply(request.rotate() ? credentials.rotateJoinToken(role) : credentials.joinToken(role));
     }
 
-    TrustReply configureCa(ConfigureCa request) throws IOException {
+    public TrustReply configureCa(ConfigureCa request) throws IOException {
         Credentials credentials = host.credentials();
         Integer seconds = request.certificateSeconds();
         if (seconds != null) {

@@ -31,6 +31,7 @@ public final class SwarmHost implements AutoCloseable {
 
     private final Consumer<String> log;
     private final Node node;
+    private final RunningSwarm runningSwarm = new RunningSwarm();
     private volatile @Nullable SwarmMode swarm;
 
     /** This host's node, which is restarted when the host joins or leaves a swarm. */
@@ -40,6 +41,11 @@ public final class SwarmHost implements AutoCloseable {
 
         /** Restarts the node in the host's current swarm, or standalone if it has none. */
         void restart(String reason) throws IOException;
+
+        /** Returns the Engine API socket that the host serves, or the reason why there is none. */
+        default EngineApiStatus engineApi() {
+            return EngineApiStatus.unavailable("this program does not serve the Engine API");
+        }
     }
 
     /**
@@ -94,7 +100,8 @@ public final class SwarmHost implements AutoCloseable {
 
     private void adopt(SwarmMembership membership, SwarmAddresses addresses) throws IOException {
         membership.activate();
-        swarm = new SwarmMode(membership, addresses, directory);
+        swarm = new SwarmMode(
+                membership, addresses, directory, runningSwarm, engineApi().socket());
         MemberStatus status = membership.status();
         log.accept("node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
                 + (status.isManager() ? ", as a manager" : ""));
@@ -245,6 +252,25 @@ public final class SwarmHost implements AutoCloseable {
     /** Returns the swarm as the host's node sees it, or empty if no node has started in a swarm. */
     public Optional<SwarmControl> control() {
         return Optional.ofNullable(swarm).flatMap(SwarmMode::control);
+    }
+
+    /** Returns the swarm of the running node. Unlike {@link #control}, it is empty while the node restarts. */
+    public RunningSwarm runningSwarm() {
+        return runningSwarm;
+    }
+
+    /** Returns the host's membership, or empty if it is not in a swarm. */
+    public Optional<SwarmMembership> membership() {
+        return Optional.ofNullable(swarm).map(SwarmMode::membership);
+    }
+
+    /** Returns the address that the host advertises, or empty if it is not in a swarm. */
+    public Optional<String> advertisedAddress() {
+        return Optional.ofNullable(swarm).map(current -> current.addresses().currentAdvertiseAddress());
+    }
+
+    public EngineApiStatus engineApi() {
+        return node.engineApi();
     }
 
     /** Returns the host's membership status. */

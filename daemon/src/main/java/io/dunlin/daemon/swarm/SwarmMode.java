@@ -29,12 +29,24 @@ import org.jspecify.annotations.Nullable;
 final class SwarmMode implements ClusterMode {
     private final SwarmMembership membership;
     private final Path directory;
+    private final RunningSwarm runningSwarm;
+
+    /** The Engine API socket that this daemon serves. */
+    private final Optional<Path> engineApi;
+
     private volatile SwarmAddresses addresses;
 
     /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
-    SwarmMode(SwarmMembership membership, SwarmAddresses addresses, Path directory) {
+    SwarmMode(
+            SwarmMembership membership,
+            SwarmAddresses addresses,
+            Path directory,
+            RunningSwarm runningSwarm,
+            Optional<Path> engineApi) {
+        this.runningSwarm = runningSwarm;
+        this.engineApi = engineApi;
         this.membership = membership;
         this.addresses = addresses;
         this.directory = directory;
@@ -124,8 +136,11 @@ final class SwarmMode implements ClusterMode {
         SwarmAgent started =
                 membership.startAgent(node, networks, new SwarmAgent.Settings(runners(plan, log), true, log));
         agent = started;
+        runningSwarm.set(controlOf(started));
         return new Running(
-                started, new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
+                started,
+                runningSwarm,
+                new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
     }
 
     /**
@@ -138,11 +153,15 @@ final class SwarmMode implements ClusterMode {
                 .ifPresentOrElse(
                         why -> log.accept("this host cannot run programs as service tasks: " + why),
                         () -> runners.add(TaskRunners.programs(directory)));
-        plan.docker().map(ContainerTasks::new).ifPresent(runners::add);
+        plan.docker()
+                .map(ContainerTasks::new)
+                .map(each -> engineApi.map(each::engineApi).orElse(each))
+                .ifPresent(runners::add);
         return runners;
     }
 
-    private record Running(SwarmAgent agent, PendingNetworks pendingNetworks) implements Session {
+    private record Running(SwarmAgent agent, RunningSwarm runningSwarm, PendingNetworks pendingNetworks)
+            implements Session {
 
         @Override
         public List<Route> routes() {
@@ -161,6 +180,7 @@ final class SwarmMode implements ClusterMode {
 
         @Override
         public void close() {
+            runningSwarm.set(null);
             pendingNetworks.close();
             agent.close();
         }

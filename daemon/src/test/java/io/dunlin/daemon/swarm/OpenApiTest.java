@@ -9,6 +9,7 @@ import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.OutputReply;
@@ -166,6 +167,7 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Output", OutputReply.Output.class),
                         Map.entry("Secret", SecretsReply.Secret.class),
                         Map.entry("Swarm", SwarmReply.class),
+                        Map.entry("EngineApi", EngineApiReply.class),
                         Map.entry("Trust", TrustReply.class),
                         Map.entry("Node", NodesReply.Node.class),
                         Map.entry("Network", NetworksReply.Network.class),

@@ -43,6 +43,16 @@ public final class EmbeddedHost implements EngineHost {
     }
 
     @Override
+    public void onSwarmChange(Runnable listener) {
+        // An embedded node has the same swarm for its whole life.
+    }
+
+    @Override
+    public SwarmAdministration administration() {
+        return new EmbeddedAdministration(node);
+    }
+
+    @Override
     public Optional<OverlayNode> overlay() {
         return Optional.of(node.overlay());
     }

@@ -13,8 +13,17 @@ public interface EngineHost {
     /** Returns the node's place in its swarm. This method never contacts the managers. */
     LocalNode local();
 
-    /** Returns the swarm as this node sees it, or empty if the node is in no swarm or is not running. */
+    /** Returns the swarm as this node sees it, or empty if the node is in no swarm or is not running. Never blocks. */
     Optional<Swarm> swarm();
+
+    /**
+     * Adds a listener that is called whenever {@link #swarm} starts to return another instance, or none. The operation
+     * that caused the change waits for the listener.
+     */
+    void onSwarmChange(Runnable listener);
+
+    /** Returns the operations on the node's membership and on the swarm's credentials. */
+    SwarmAdministration administration();
 
     /** Returns the overlay node, or empty if it is not running. */
     Optional<OverlayNode> overlay();

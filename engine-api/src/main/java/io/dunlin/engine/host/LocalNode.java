@@ -1,19 +1,19 @@
 package io.dunlin.engine.host;
 
-import java.util.List;
+import java.util.Map;
 
 /**
  * A node's place in its swarm, as far as the node knows it without asking the managers.
  *
  * @param id the node's ID, or an empty string if it is in no swarm
  * @param address the IP address at which other nodes reach this one, or an empty string
- * @param managers the addresses of the managers, as {@code HOST:PORT}
+ * @param managers the address of each manager as {@code HOST:PORT}, by node ID
  * @param error why the node cannot reach the managers, or an empty string
  */
 public record LocalNode(
-        State state, String id, String address, boolean isManager, List<String> managers, String error) {
+        State state, String id, String address, boolean isManager, Map<String, String> managers, String error) {
     /** A node that is not part of a swarm. */
-    public static final LocalNode INACTIVE = new LocalNode(State.INACTIVE, "", "", false, List.of(), "");
+    public static final LocalNode INACTIVE = new LocalNode(State.INACTIVE, "", "", false, Map.of(), "");
 
     /** The values of Docker's {@code LocalNodeState}. */
     public enum State {
@@ -26,6 +26,6 @@ public record LocalNode(
     }
 
     public LocalNode {
-        managers = List.copyOf(managers);
+        managers = Map.copyOf(managers);
     }
 }

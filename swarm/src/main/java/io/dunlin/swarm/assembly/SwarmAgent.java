@@ -2,7 +2,6 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.Replicas;
@@ -94,16 +93,8 @@ public final class SwarmAgent implements AutoCloseable {
         return networks;
     }
 
-    /** Returns the ID of this node. */
-    public String nodeId() {
-        return membership.node();
-    }
-
-    /** Returns the addresses of the managers that this node knows, as {@code HOST:PORT}. */
-    public List<String> managers() {
-        return membership.managers().stream()
-                .map(at -> new HostPort(at.getHostString(), at.getPort()).toString())
-                .toList();
+    public ClusterView cluster() {
+        return new ClusterView(membership);
     }
 
     /** Returns whether this node is currently a manager. */

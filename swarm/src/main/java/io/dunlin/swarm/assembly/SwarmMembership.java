@@ -272,6 +272,10 @@ public final class SwarmMembership implements Closeable {
         return membership.assignments().orElseThrow().view();
     }
 
+    public ClusterView cluster() {
+        return new ClusterView(membership);
+    }
+
     /** Returns the swarm's join tokens and certificate authority. */
     public Credentials credentials() {
         return new Credentials(membership);

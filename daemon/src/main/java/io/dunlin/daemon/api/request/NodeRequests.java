@@ -6,6 +6,7 @@ import static io.dunlin.daemon.api.request.Operation.Kind.STREAM;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
+import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.daemon.api.reply.PoolsReply;
@@ -24,6 +25,10 @@ public final class NodeRequests {
     /** Returns the node's problems, peers, networks, endpoints and services. */
     @Operation(name = "status", kind = QUERY, lenient = true)
     public record GetStatus() implements Request<StatusReply> {}
+
+    /** Returns the path of the Engine API socket. It is available even when no node is running. */
+    @Operation(name = "engine-api", kind = QUERY)
+    public record GetEngineApi() implements Request<EngineApiReply> {}
 
     /** Returns the node's packet and drop counters. */
     @Operation(name = "stats", kind = QUERY, lenient = true)

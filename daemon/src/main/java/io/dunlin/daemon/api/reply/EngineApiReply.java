@@ -1,0 +1,13 @@
+package io.dunlin.daemon.api.reply;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The socket on which a node serves Docker's Engine API.
+ *
+ * @param socket the absolute path of the socket, or null if the node serves none
+ * @param reason why there is no socket, or empty if there is one
+ */
+public record EngineApiReply(
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String socket, String reason) {}
