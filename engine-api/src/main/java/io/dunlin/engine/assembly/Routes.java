@@ -1,0 +1,41 @@
+package io.dunlin.engine.assembly;
+
+import io.dunlin.engine.host.EngineHost;
+import io.dunlin.engine.http.Router;
+import io.dunlin.engine.proxy.HostEngine;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The routes of every resource. */
+final class Routes implements Closeable {
+    private final Router router = new Router();
+
+    /** What the routes own, and is closed with the server. */
+    private final List<Closeable> owned = new ArrayList<>();
+
+    @SuppressWarnings("UnusedVariable")
+    Routes(EngineHost host, HostEngine engine, InstantSource clock) {
+        // The node and its swarm.
+
+        // Services.
+
+        // Tasks, logs and events.
+
+        // Networks, secrets and configs.
+
+    }
+
+    Router router() {
+        return router;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Closeable resource : owned) {
+            resource.close();
+        }
+    }
+}
