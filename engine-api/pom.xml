@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>docker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>lb</artifactId>
     </dependency>
     <dependency>

@@ -7,5 +7,6 @@ module io.dunlin.docker {
 
     exports io.dunlin.docker;
     exports io.dunlin.docker.engine to
+            io.dunlin.engine,
             io.dunlin.runners;
 }

@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // the qualified exports name io.dunlin.daemon, which is compiled later
 module io.dunlin.engine {
     requires com.fasterxml.jackson.databind;
+    requires io.dunlin.docker;
     requires transitive io.dunlin.swarm;
     requires io.netty.buffer;
     requires io.netty.codec;

@@ -28,10 +28,16 @@ final class Attachments {
     /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
     Attachment reserve(String network, List<IpAddress> requested) throws IOException {
         String name = "docker-" + HexFormat.of().toHexDigits(random.nextLong());
-        List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
-        var reserved = Attachment.reserved(name, network, addresses);
-        state.put(reserved);
-        return reserved;
+        networks.beginReservation(network);
+        try {
+            List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
+            var reserved = Attachment.reserved(name, network, addresses);
+            state.put(reserved);
+            return reserved;
+        } finally {
+            networks.endReservation(network);
+            networks.reportIfIdle(network);
+        }
     }
 
     /**
@@ -129,5 +135,6 @@ final class Attachments {
         } finally { // release the addresses even if saving fails, for example on a full disk
             networks.overlay(attachment.network()).returnAddresses(attachment.reservation());
         }
+        networks.reportIfIdle(attachment.network());
     }
 }

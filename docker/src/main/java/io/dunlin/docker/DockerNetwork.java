@@ -13,15 +13,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  *     Docker only after the network has been created
  * @param isMesh whether published container ports are opened on all hosts (routing mesh)
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay
+ * @param isStandIn whether the node created the network, as one of its {@link io.dunlin.docker.engine.StandIns}
  */
 record DockerNetwork(
-        String id, String pool, String name, boolean isEncrypted, boolean isInternal, boolean isMesh, int mtu) {
+        String id,
+        String pool,
+        String name,
+        boolean isEncrypted,
+        boolean isInternal,
+        boolean isMesh,
+        int mtu,
+        boolean isStandIn) {
     DockerNetwork named(String overlay) {
-        return new DockerNetwork(id, pool, overlay, isEncrypted, isInternal, isMesh, mtu);
+        return new DockerNetwork(id, pool, overlay, isEncrypted, isInternal, isMesh, mtu, isStandIn);
     }
 
     ObjectNode toJson() {
-        return JsonNodeFactory.instance
+        ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("id", id)
                 .put("pool", pool)
@@ -30,6 +38,7 @@ record DockerNetwork(
                 .put("internal", isInternal)
                 .put("mesh", isMesh)
                 .put("mtu", mtu);
+        return isStandIn ? json.put("standIn", true) : json;
     }
 
     static DockerNetwork of(JsonNode json) {
@@ -40,6 +49,7 @@ record DockerNetwork(
                 json.path("encrypted").asBoolean(),
                 json.path("internal").asBoolean(),
                 json.path("mesh").asBoolean(),
-                json.path("mtu").asInt());
+                json.path("mtu").asInt(),
+                json.path("standIn").asBoolean());
     }
 }

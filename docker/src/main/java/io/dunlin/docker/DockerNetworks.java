@@ -6,8 +6,11 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -33,6 +36,12 @@ final class DockerNetworks {
 
     /** The networks whose routing mesh ports this node keeps open, keyed by Docker network ID. */
     private final Map<String, OverlayNetwork> mesh = new ConcurrentHashMap<>();
+
+    /** The IDs of the networks that have been joined since they were last reported as idle. */
+    private final Set<String> active = ConcurrentHashMap.newKeySet();
+
+    /** The ID of the network of each address reservation that is in progress. Guarded by this. */
+    private final List<String> reserving = new ArrayList<>();
 
     private volatile boolean isClosed;
 
@@ -68,9 +77,12 @@ final class DockerNetworks {
     /**
      * Joins an overlay network before any container uses it, so that problems are reported early. A routing mesh
      * network is rejoined periodically until it is removed, because this host must open the published ports even if it
-     * runs no container.
+     * runs no container. A stand-in is joined only for its containers.
      */
     private void keepJoined(DockerNetwork network) {
+        if (network.isStandIn()) {
+            return;
+        }
         String error = join(network, "");
         while (network.isMesh() && !isClosed && state.network(network.id()).isPresent()) {
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
@@ -89,6 +101,7 @@ final class DockerNetworks {
             awaitName(network.id());
             if (!isClosed && state.network(network.id()).isPresent()) {
                 var _ = overlay(network.id());
+                reportIfIdle(network.id());
             }
             return "";
         } catch (IOException | RuntimeException e) {
@@ -123,6 +136,40 @@ final class DockerNetworks {
                 .forEach(network -> Thread.ofVirtual().name("docker-network").start(() -> keepJoined(network)));
     }
 
+    /** Keeps a network from being reported as idle until {@link #endReservation} is called. */
+    synchronized void beginReservation(String id) {
+        reserving.add(id);
+    }
+
+    synchronized void endReservation(String id) {
+        reserving.remove(id);
+    }
+
+    /**
+     * Lets the node leave a network's overlay network if no container uses it. A node that stayed would not notice
+     * that a swarm has removed the network.
+     */
+    synchronized void reportIfIdle(String id) throws IOException {
+        String name = state.network(id).map(DockerNetwork::name).orElse("");
+        boolean isUsed = state.networks().stream()
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .anyMatch(this::isInUse);
+        if (!isUsed && active.remove(id) && !name.isEmpty()) {
+            participation.idle(name);
+        }
+    }
+
+    private synchronized boolean isInUse(DockerNetwork network) {
+        return network.isMesh()
+                || reserving.contains(network.id())
+                || state.find(each -> each.network().equals(network.id())).isPresent();
+    }
+
+    /** Returns whether a network is an unused stand-in for a swarm network that does not exist. */
+    boolean isObsolete(DockerNetwork network) {
+        return network.isStandIn() && !isInUse(network) && !participation.mayExistInSwarm(network.name());
+    }
+
     Optional<DockerNetwork> byPool(String pool) {
         return state.networks().stream()
                 .filter(network -> network.pool().equals(pool))
@@ -139,6 +186,7 @@ final class DockerNetworks {
             return;
         }
         mesh.remove(id);
+        active.remove(id);
         state.removeNetwork(id);
         state.save();
         String name = network.get().name();
@@ -176,6 +224,7 @@ final class DockerNetworks {
         spec = subnet.isPresent() ? spec.subnet(subnet.get().toString()) : spec;
         spec = network.isEncrypted() ? spec.encrypted() : spec;
         OverlayNetwork joined = participation.join(network.isInternal() ? spec.internal() : spec);
+        active.add(id);
         NetworkSpec existing = joined.spec();
         if (subnet.isPresent() && !existing.subnets().contains(subnet.get())
                 || network.isEncrypted() && !existing.isEncrypted()

@@ -3,6 +3,7 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.StandIns;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -87,7 +88,8 @@ final class NetworkDriver {
                 isEnabled(given, "encrypted"),
                 options.path(INTERNAL).asBoolean() || isEnabled(given, "internal"),
                 isEnabled(given, "mesh"),
-                given.path("mtu").asInt()));
+                given.path("mtu").asInt(),
+                isEnabled(given, StandIns.OPTION)));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.dunlin.docker;
 
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
+import io.dunlin.docker.engine.StandIns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * Periodically reconciles changes that Docker does not report. It reattaches containers that have lost their network.
  * It also releases networks and addresses that Docker leaked, for example because the Docker daemon was killed during a
  * request. A resource is released only if the daemon does not list it in two consecutive passes, because during the
- * first pass Docker may still have been creating it.
+ * first pass Docker may still have been creating it. The stand-ins of removed swarm networks are deleted in the same way.
  */
 final class OrphanCleaner {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
@@ -70,6 +71,9 @@ final class OrphanCleaner {
                 if (existing.isEmpty() && isConfirmedMissing(network.id(), missing)) {
                     networks.delete(network.id());
                     log.accept("removed network " + network.name() + ", which Docker has deleted");
+                } else if (existing.isPresent()) {
+                    networks.reportIfIdle(network.id());
+                    removeIfObsolete(network, missing);
                 }
             }
         } catch (DaemonUnreachableException e) {
@@ -83,6 +87,13 @@ final class OrphanCleaner {
             failure.ifPresent(log);
         }
         lastError = failure;
+    }
+
+    private void removeIfObsolete(DockerNetwork network, Set<String> missing) throws IOException {
+        if (networks.isObsolete(network) && isConfirmedMissing(network.id(), missing)) {
+            new StandIns(engine.client()).delete(network.id());
+            log.accept("removed Docker's stand-in for network " + network.name() + ", which is not in the swarm");
+        }
     }
 
     /** Returns the error of the last cleanup pass, or empty if it succeeded. */

@@ -24,6 +24,20 @@ public interface Participation {
     void leave(String network) throws IOException;
 
     /**
+     * Called when no container on this host is in a network that was passed to {@link #join}, although Docker still
+     * has the network. The node may leave it, because {@code join} is called again before the next container starts.
+     */
+    default void idle(String network) throws IOException {}
+
+    /**
+     * Returns false if it is certain that the node is not in a swarm that has this network. The plugin then removes the
+     * Docker network that the node created for it.
+     */
+    default boolean mayExistInSwarm(String network) {
+        return true;
+    }
+
+    /**
      * Returns an implementation that creates networks directly on the given node and never leaves them. Use it when no
      * other component manages the node's networks.
      */

@@ -9,6 +9,7 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -19,6 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,35 @@ class DockerAddressesTest {
     private Attachments attachments;
     private OrphanCleaner tidying;
 
+    private final List<String> idle = new CopyOnWriteArrayList<>();
+    private final Set<String> inSwarm = ConcurrentHashMap.newKeySet();
+
+    private final class Recording implements Participation {
+        private final Participation real;
+
+        Recording(Participation real) {
+            this.real = real;
+        }
+
+        @Override
+        public OverlayNetwork join(NetworkSpec network) throws IOException {
+            return real.join(network);
+        }
+
+        @Override
+        public void leave(String network) {}
+
+        @Override
+        public void idle(String network) {
+            idle.add(network);
+        }
+
+        @Override
+        public boolean mayExistInSwarm(String network) {
+            return inSwarm.contains(network);
+        }
+    }
+
     @BeforeEach
     void start() throws IOException {
         daemon = new FakeDaemon(directory);
@@ -50,13 +83,13 @@ class DockerAddressesTest {
                 .socket(NodeConfig.SocketKind.PORTABLE));
         state = new DockerState(directory.resolve("docker.json"));
         var engine = new Engine(new EngineClient(directory.resolve("docker.sock")));
-        networks = new DockerNetworks(state, engine, Participation.of(node), lines::add);
+        networks = new DockerNetworks(state, engine, new Recording(Participation.of(node)), lines::add);
         var containers =
                 new Containers(state, networks, engine, new ContainerDns(() -> 0, _ -> true, lines::add), lines::add);
         attachments = new Attachments(state, networks, containers, new Random(1));
         var returning = new ContainerRestorer(state, networks, containers, engine, lines::add);
         tidying = new OrphanCleaner(state, networks, attachments, returning, engine, lines::add);
-        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0));
+        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0, false));
     }
 
     @AfterEach
@@ -102,7 +135,7 @@ class DockerAddressesTest {
         }
         Path inTheWay =
                 Files.createDirectories(directory.resolve("docker.json.new").resolve("full"));
-        var other = new DockerNetwork("other", "10.6.0.0/29", "", false, false, false, 0);
+        var other = new DockerNetwork("other", "10.6.0.0/29", "", false, false, false, 0, false);
         assertThatThrownBy(() -> networks.create(other)).hasMessageContaining("docker.json");
         assertThatThrownBy(() -> attachments.release(ID, all.getFirst())).hasMessageContaining("docker.json");
 
@@ -144,6 +177,30 @@ class DockerAddressesTest {
     }
 
     @Test
+    void aStandInIsIdleAfterItsLastContainerAndIsRemovedWithItsSwarmNetwork() throws IOException {
+        inSwarm.add("shop");
+        daemon.answers.put("/networks/s1", "{\"Name\":\"dunlin-shop\",\"Containers\":{}}");
+        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true));
+        Attachment first = attachments.reserve("s1", List.of());
+        Attachment second = attachments.reserve("s1", List.of());
+
+        attachments.remove(first);
+        assertThat(idle).doesNotContain("shop");
+        attachments.remove(second);
+        tidying.reconcile();
+        tidying.reconcile();
+        assertThat(idle).containsOnlyOnce("shop");
+
+        inSwarm.clear();
+        tidying.reconcile();
+        assertThat(daemon.deleted).isEmpty();
+        tidying.reconcile();
+        assertThat(daemon.deleted).containsExactly("/networks/s1");
+        assertThat(new DockerState(directory.resolve("docker.json")).network("s1"))
+                .hasValueSatisfying(saved -> assertThat(saved.isStandIn()).isTrue());
+    }
+
+    @Test
     void aFailingCleanupIsReportedButAStoppedDaemonIsNot() throws IOException {
         daemon.answers.put("/networks/" + ID, "not JSON");
         tidying.reconcile();
@@ -159,7 +216,7 @@ class DockerAddressesTest {
     @Test
     void internalDockerNetworkRequiresAnInternalOverlay() {
         node.network(NetworkSpec.named("open").subnet("10.8.0.0/29"));
-        state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0));
+        state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0, false));
 
         assertThatThrownBy(() -> networks.overlay("i1")).hasMessageContaining("not internal");
     }
@@ -167,7 +224,7 @@ class DockerAddressesTest {
     @Test
     void meshNetworkIsRestoredBeforeTheDaemonIsUp() throws IOException {
         daemon.close();
-        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0));
+        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0, false));
 
         networks.restore();
         await(() -> node.networks().stream()

@@ -8,14 +8,19 @@ import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A fake Docker daemon that returns a canned response for each request path. */
 final class FakeDaemon implements AutoCloseable {
     /** The JSON response for each request path. */
     final Map<String, String> answers = new ConcurrentHashMap<>();
+
+    /** The paths of the DELETE requests so far. */
+    final List<String> deleted = new CopyOnWriteArrayList<>();
 
     private final LocalServer server;
 
@@ -39,6 +44,9 @@ final class FakeDaemon implements AutoCloseable {
         try (var lines = new LineChannel(connection, 4096)) {
             HttpRequest request =
                     HttpRequest.read(lines.read().orElseThrow(() -> new IOException("nothing")), lines, 4096);
+            if (request.method().equals("DELETE")) {
+                deleted.add(request.target());
+            }
             String answer = answers.get(request.target());
             lines.write(
                     answer == null

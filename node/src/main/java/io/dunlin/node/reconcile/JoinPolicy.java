@@ -20,4 +20,20 @@ public interface JoinPolicy {
     default DesiredState left(DesiredState desired, String network) {
         return desired;
     }
+
+    /**
+     * Returns whether the networks belong to a swarm's managers. The node can then leave a network that it does not
+     * use, because the network outlives its members.
+     */
+    default boolean isInSwarm() {
+        return false;
+    }
+
+    /** Returns false if the node is in no swarm, or its managers do not know the network. May ask a manager. */
+    default boolean mayExistInSwarm(String network) {
+        return false;
+    }
+
+    /** Leaves a network if the swarm has replaced it with another one of the same name. May ask a manager. */
+    default void leaveIfReplaced(String network) {}
 }

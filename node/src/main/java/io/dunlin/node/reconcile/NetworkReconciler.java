@@ -217,6 +217,22 @@ public final class NetworkReconciler {
     }
 
     /**
+     * Leaves a network that has ceased to exist, even if it is in use, so that its name is free for a successor. The
+     * holds on the name remain. Does nothing if the node has already left this instance.
+     */
+    public synchronized void evict(OverlayNetwork network) {
+        String name = network.spec().name();
+        JoinedNetwork joined = networks.get(name);
+        if (joined != null && joined.network().equals(network)) {
+            networks.remove(name);
+            wanted = wanted.networks(wanted.networks().stream()
+                    .filter(each -> !each.name().equals(name))
+                    .toList());
+            joined.close();
+        }
+    }
+
+    /**
      * Returns the new desired state, after restoring any networks that the change removed but that are still in use.
      *
      * @param after the result of applying {@code step} to {@code before}

@@ -31,6 +31,7 @@ final class DockerNetworks implements Participation {
 
     @Override
     public OverlayNetwork join(NetworkSpec network) throws IOException {
+        participation.leaveIfReplaced(network.name());
         networks.hold(network.name(), DOCKER);
         Optional<OverlayNetwork> existing = networks.network(network.name());
         if (existing.isPresent()) {
@@ -63,6 +64,20 @@ final class DockerNetworks implements Participation {
         networks.release(network, DOCKER);
         if (joined.remove(network)) {
             var _ = networks.change(desired -> desired.release(network));
+        } else if (participation.isInSwarm()) {
+            var _ = networks.change(desired -> participation.left(desired, network));
         }
+    }
+
+    @Override
+    public void idle(String network) {
+        if (participation.isInSwarm()) {
+            leave(network);
+        }
+    }
+
+    @Override
+    public boolean mayExistInSwarm(String network) {
+        return participation.mayExistInSwarm(network);
     }
 }

@@ -3,9 +3,8 @@ package io.dunlin.runners.containers;
 import static io.dunlin.runners.containers.engine.TaskEngine.REQUEST_TIMEOUT;
 import static io.dunlin.runners.containers.engine.TaskEngine.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.docker.engine.EngineException;
+import io.dunlin.docker.engine.StandIns;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.runners.containers.engine.Container;
@@ -21,9 +20,6 @@ import java.util.List;
  * driver.
  */
 record DockerWiring(TaskEngine engine) implements Wiring {
-    private static final String DRIVER = "dunlin";
-    private static final String NETWORK_PREFIX = "dunlin-";
-
     @Override
     public void describe(TaskOrder task, ObjectNode hostConfig) throws IOException {
         hostConfig.put("NetworkMode", network(task.network().spec(), task));
@@ -67,51 +63,16 @@ record DockerWiring(TaskEngine engine) implements Wiring {
     }
 
     /**
-     * Returns the ID of the Docker network for an overlay network, creating it if necessary. Synchronized, because
-     * Docker would otherwise create two networks with the same name.
+     * Returns the ID of the Docker network for an overlay network, creating it if necessary. Synchronized, so that
+     * tasks that start together do not race to create it.
      */
     private synchronized String network(NetworkSpec overlay, TaskOrder task) throws IOException {
-        for (JsonNode each : engine.client().get("/networks?" + TaskEngine.filter("driver", DRIVER), REQUEST_TIMEOUT)) {
-            String name = each.path("Name").asText();
-            if (each.path("Options").path("name").asText(name).equalsIgnoreCase(overlay.name())) {
-                if (isUsable(each.path("Internal").asBoolean(), overlay, task)) {
-                    return each.path("Id").asText();
-                }
-                removeOutdated(name, overlay);
-            }
-        }
-        ObjectNode network = object().put("Name", NETWORK_PREFIX + overlay.name())
-                .put("Driver", DRIVER)
-                .put("Internal", overlay.isInternal());
-        network.putObject("IPAM").put("Driver", DRIVER);
-        network.putObject("Options").put("name", overlay.name());
-        return engine.client()
-                .post("/networks/create", network, REQUEST_TIMEOUT)
-                .path("Id")
-                .asText();
-    }
-
-    /**
-     * Returns whether Docker would give the task a working default route. Version 0.2.0 does not mark Docker's networks
-     * as internal, which matters only to a task that also has another kind of network.
-     */
-    private static boolean isUsable(boolean isMarkedInternal, NetworkSpec overlay, TaskOrder task) {
-        return isMarkedInternal == overlay.isInternal()
-                || task.networks().stream().allMatch(each -> each.spec().isInternal());
-    }
-
-    private void removeOutdated(String name, NetworkSpec overlay) throws IOException {
-        String problem = "the Docker network " + name + (overlay.isInternal() ? " is not" : " is")
-                + " internal, unlike network " + overlay.name()
-                + ": stop its containers on this node, and run \"docker network rm "
-                + name + "\"";
-        if (!name.equals(NETWORK_PREFIX + overlay.name())) {
-            throw new IOException(problem); // The user created this network.
-        }
-        try {
-            engine.client().delete("/networks/" + name, REQUEST_TIMEOUT);
-        } catch (EngineException e) {
-            throw new IOException(problem, e);
-        }
+        // Version 0.2.0 does not mark Docker's networks as internal, which affects only the default route of a task
+        // that also has another kind of network.
+        boolean isAllInternal =
+                task.networks().stream().allMatch(each -> each.spec().isInternal());
+        return new StandIns(engine.client())
+                .obtain(overlay.name(), overlay.isInternal(), !isAllInternal)
+                .id();
     }
 }

@@ -25,6 +25,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
 
     private final NetworkReconciler reconciler;
     private final boolean publishesPorts;
+    private final ReplacedNetworks replaced;
     private final AcceptedServices accepted;
     private final SwarmServices services;
 
@@ -40,10 +41,16 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
             ClusterMember membership, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
         this.reconciler = reconciler;
         this.publishesPorts = publishesPorts;
+        this.replaced = new ReplacedNetworks(membership, reconciler, log);
         this.accepted = new AcceptedServices(all -> {
             var _ = reconciler.change(state -> state.withSwarmServices(all));
         });
-        this.services = new SwarmServices(membership, all -> accepted.offer(applicable(all)), log);
+        this.services = new SwarmServices(membership, this::apply, log);
+    }
+
+    private void apply(Map<String, List<OfferedService>> all) {
+        replaced.leaveAll();
+        accepted.offer(applicable(all));
     }
 
     /**
@@ -90,6 +97,21 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
     }
 
     @Override
+    public boolean isInSwarm() {
+        return true;
+    }
+
+    @Override
+    public boolean mayExistInSwarm(String network) {
+        return replaced.mayExist(network);
+    }
+
+    @Override
+    public void leaveIfReplaced(String network) {
+        replaced.leave(network);
+    }
+
+    @Override
     public synchronized OverlayNetwork join(String network) throws IOException {
         reconciler.hold(network, HOLDER);
         OverlayNetwork joinedNetwork = find(network);
@@ -99,6 +121,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
 
     @Override
     public synchronized OverlayNetwork find(String network) throws IOException {
+        replaced.leaveIfAssigned(network);
         if (reconciler.find(network).isEmpty()) {
             try {
                 var _ = reconciler.change(state -> joinedNetwork(state, network));
