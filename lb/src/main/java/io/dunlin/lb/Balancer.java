@@ -221,18 +221,22 @@ public final class Balancer {
             long nowNanos) {
         Memory records = shard.records();
         int at = FlowShard.offset(record);
+        int state = FlowRecord.state(records, at);
+        boolean isUnansweredSyn = mayStartFlow && key.protocol == IpProtocol.TCP && state == FlowState.OPENING;
         return service.isExpired(records, at, nowNanos)
                 // The client is reusing the source port of a closed connection.
-                || mayStartFlow && FlowRecord.state(records, at) == FlowState.CLOSED
-                || hasLostBackend(service, FlowRecord.member(records, at), table, nowNanos);
+                || mayStartFlow && state == FlowState.CLOSED
+                || hasLostBackend(service, FlowRecord.member(records, at), isUnansweredSyn, table, nowNanos);
     }
 
-    private static boolean hasLostBackend(VirtualService service, int id, ServiceTable table, long nowNanos) {
+    /** Returns whether a flow must leave its backend. A draining backend keeps only the connections that it has answered. */
+    private static boolean hasLostBackend(
+            VirtualService service, int id, boolean isUnanswered, ServiceTable table, long nowNanos) {
         if (service.isKnownHealthy(id)) {
             return false;
         }
         Member member = table.member(id);
-        return member == null || member.isLost(nowNanos);
+        return member == null || (isUnanswered ? !member.isHealthy() : member.isLost(nowNanos));
     }
 
     /** Selects a backend and creates a flow for the packet. Returns false if no backend is available. */

@@ -73,6 +73,15 @@ class FlowSweepTest {
     }
 
     @Test
+    void anUnansweredSynMovesAwayFromADrainingBackend() {
+        bench.out(TestPackets.tcp(CLIENT, VIP, SYN));
+        assertThat(bench.destination()).isEqualTo(BalancerFixture.backendEnd(1, TARGET));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).draining(Long.MAX_VALUE / 2)));
+        assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, SYN))).isEqualTo(REWRITTEN);
+        assertThat(bench.destination()).isNotEqualTo(BalancerFixture.backendEnd(1, TARGET));
+    }
+
+    @Test
     void udpFlowsOfAFailedBackendMoveImmediately() {
         var dns = new AddressPort(VIP.address(), 53);
         bench.out(TestPackets.udp(CLIENT, dns, 3));

@@ -2,6 +2,7 @@ package io.dunlin.node.mesh;
 
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketRelay;
 import java.io.IOException;
@@ -77,12 +78,14 @@ final class TcpClient implements HostSockets.Handler {
 
     /**
      * Schedules a fallback to source NAT. If the connection attempt from the client's address times out, it is retried
-     * from the ingress endpoint's address.
+     * from the ingress endpoint's address. It is also retried if it is refused, because its backend may have been
+     * stopped while the attempt was waiting. No client data is lost: the relay keeps it until a backend has answered.
      */
     void reconnectOnTimeout(IngressEndpoint ingress, Target target) {
         var retry = new ReconnectTask();
         retry.action = () -> {
-            boolean isUnanswered = context.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
+            boolean isUnanswered = context.overlay()
+                    .withTcp(_ -> backend.state() == TcpState.SYN_SENT || backend.failure() == TcpFailure.REFUSED);
             Optional<TcpConnection> other = isUnanswered ? ingress.connect(target) : Optional.empty();
             if (other.isPresent()) {
                 abort(context, backend);
@@ -169,8 +172,19 @@ final class TcpClient implements HostSockets.Handler {
                 schedule();
             }
         } catch (IOException e) {
-            end(); // An I/O error on either connection resets both.
+            if (!reconnectIfRefused()) {
+                end(); // An I/O error on either connection resets both.
+            }
         }
+    }
+
+    /** Runs the fallback early if the backend has refused the connection. Returns whether a new attempt has begun. */
+    private boolean reconnectIfRefused() {
+        TcpConnection attempt = backend;
+        if (reconnectTask != null && context.overlay().withTcp(_ -> attempt.failure() == TcpFailure.REFUSED)) {
+            reconnectTask.run();
+        }
+        return !attempt.equals(backend);
     }
 
     private boolean transfer() throws IOException {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       unusable in the overlay; then it is the ingress endpoint's address.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
  *       after an optional PROXY header for the backend. If the backend does not respond to the client's address within
- *       a second, it reconnects from the ingress endpoint's address.
+ *       a second, or refuses the connection, it reconnects from the ingress endpoint's address.
  *   <li>A worker takes the stack's packets through {@link io.dunlin.node.path.OutboundPath}, where only the ingress
  *       endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the
  *       {@link io.dunlin.lb.Balancer} selects a backend and rewrites the destination. The packet goes to a local
