@@ -21,6 +21,7 @@ import java.util.stream.StreamSupport;
  * @param device the name of the interface inside the container
  * @param services the container's aliases in the network
  * @param ports the host ports that are forwarded to the container
+ * @param isIsolated whether the endpoint is isolated. A restarted node reattaches a container before it knows its task
  */
 record Attachment(
         String reservation,
@@ -31,7 +32,8 @@ record Attachment(
         String sandbox,
         String device,
         List<String> services,
-        List<PortMapping> ports) {
+        List<PortMapping> ports,
+        boolean isIsolated) {
     Attachment {
         addresses = List.copyOf(addresses);
         services = List.copyOf(services);
@@ -39,28 +41,35 @@ record Attachment(
     }
 
     static Attachment reserved(String reservation, String network, List<IpAddress> addresses) {
-        return new Attachment(reservation, network, addresses, "", "", "", "", List.of(), List.of());
+        return new Attachment(reservation, network, addresses, "", "", "", "", List.of(), List.of(), false);
     }
 
     Attachment endpoint(String id) {
-        return new Attachment(reservation, network, addresses, id, name, sandbox, device, services, ports);
+        return new Attachment(reservation, network, addresses, id, name, sandbox, device, services, ports, isIsolated);
     }
 
     Attachment joined(String container, String path, String interfaceName) {
         return new Attachment(
-                reservation, network, addresses, endpoint, container, path, interfaceName, services, ports);
+                reservation, network, addresses, endpoint, container, path, interfaceName, services, ports, isIsolated);
     }
 
     Attachment withSetupComplete(String interfaceName, List<String> names) {
-        return new Attachment(reservation, network, addresses, endpoint, name, sandbox, interfaceName, names, ports);
+        return new Attachment(
+                reservation, network, addresses, endpoint, name, sandbox, interfaceName, names, ports, isIsolated);
     }
 
     Attachment ports(List<PortMapping> published) {
-        return new Attachment(reservation, network, addresses, endpoint, name, sandbox, device, services, published);
+        return new Attachment(
+                reservation, network, addresses, endpoint, name, sandbox, device, services, published, isIsolated);
+    }
+
+    Attachment isolated(boolean isolated) {
+        return new Attachment(
+                reservation, network, addresses, endpoint, name, sandbox, device, services, ports, isolated);
     }
 
     Attachment left() {
-        return new Attachment(reservation, network, addresses, endpoint, "", "", "", List.of(), List.of());
+        return new Attachment(reservation, network, addresses, endpoint, "", "", "", List.of(), List.of(), false);
     }
 
     boolean isJoined() {
@@ -76,6 +85,9 @@ record Attachment(
                 .put("name", name)
                 .put("sandbox", sandbox)
                 .put("device", device);
+        if (isIsolated) {
+            json.put("isolated", true);
+        }
         ArrayNode all = json.putArray("addresses");
         addresses.forEach(address -> all.add(address.toString()));
         ArrayNode names = json.putArray("services");
@@ -95,7 +107,8 @@ record Attachment(
                 json.path("sandbox").asText(),
                 json.path("device").asText(),
                 strings(json.path("services")),
-                PortMapping.all(json.path("ports")));
+                PortMapping.all(json.path("ports")),
+                json.path("isolated").asBoolean());
     }
 
     private static List<String> strings(JsonNode array) {

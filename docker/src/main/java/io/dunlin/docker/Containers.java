@@ -68,7 +68,8 @@ final class Containers {
         String container = Optional.ofNullable(known.get(created.endpoint()))
                 .map(Engine.Attached::name)
                 .orElse("");
-        Attachment joined = created.joined(nameInNetwork(container, created, known), sandbox, "");
+        Attachment joined = created.joined(nameInNetwork(container, created, known), sandbox, "")
+                .isolated(overlay.isIsolated(container));
         String device = "dln" + shortId(created);
         attached.put(
                 joined.reservation(),
@@ -137,6 +138,7 @@ final class Containers {
     private static EndpointOptions options(Attachment joined, OverlayNetwork overlay) {
         EndpointOptions options =
                 EndpointOptions.DEFAULT.reservation(joined.reservation()).answeredAnywhere();
+        options = joined.isIsolated() ? options.isolated() : options;
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }
 

@@ -10,11 +10,16 @@ import java.util.Optional;
 
 /**
  * Resolves host names for the sockets of an endpoint. Names are looked up among the network's services, then among its
- * endpoints, then among its other DNS names, such as aliases, and finally with the system resolver.
+ * endpoints, then among its other DNS names, such as aliases, and finally with the system resolver. An
+ * isolated endpoint resolves no name of its network but its own.
  */
-record EndpointNames(OverlayNetwork network) implements Names {
+record EndpointNames(OverlayNetwork network, String endpoint) implements Names {
     @Override
     public List<IpAddress> find(String host) {
+        if (network.isIsolated(endpoint) && !host.equalsIgnoreCase(endpoint)) {
+            return resolveOnHost(host);
+        }
+
         List<IpAddress> service =
                 network.services().status(host).flatMap(_ -> findInZone(host)).orElse(List.of());
         if (!service.isEmpty()) {

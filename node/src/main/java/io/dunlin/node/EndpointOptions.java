@@ -14,12 +14,13 @@ public final class EndpointOptions {
      * The default options: no egress gateway, no address reservation, no DNS interception, and a device that the node
      * configures itself.
      */
-    public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false);
+    public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false, false);
 
     private final Gateway gateway;
     private final @Nullable String looseDevice;
     private final @Nullable String reservation;
     private final boolean isAnsweredAnywhere;
+    private final boolean isIsolated;
 
     private enum Gateway {
         NONE,
@@ -28,11 +29,16 @@ public final class EndpointOptions {
     }
 
     private EndpointOptions(
-            Gateway gateway, @Nullable String looseDevice, @Nullable String reservation, boolean isAnsweredAnywhere) {
+            Gateway gateway,
+            @Nullable String looseDevice,
+            @Nullable String reservation,
+            boolean isAnsweredAnywhere,
+            boolean isIsolated) {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
         this.isAnsweredAnywhere = isAnsweredAnywhere;
+        this.isIsolated = isIsolated;
     }
 
     /**
@@ -42,12 +48,12 @@ public final class EndpointOptions {
      * reachable addresses.
      */
     public EndpointOptions gateway() {
-        return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere);
+        return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
     }
 
     /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
-        return new EndpointOptions(Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere);
+        return new EndpointOptions(Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
     }
 
     /**
@@ -58,7 +64,7 @@ public final class EndpointOptions {
      * @param name the initial name of the device, 1 to 15 characters
      */
     public EndpointOptions looseDevice(String name) {
-        return new EndpointOptions(gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere);
+        return new EndpointOptions(gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated);
     }
 
     /**
@@ -67,7 +73,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
-        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere);
+        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated);
     }
 
     /**
@@ -77,7 +83,20 @@ public final class EndpointOptions {
      * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
-        return new EndpointOptions(gateway, looseDevice, reservation, true);
+        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated);
+    }
+
+    /**
+     * Isolates the endpoint. It neither reaches nor resolves the other endpoints and the virtual IPs of its network, and
+     * they do not reach it. Published ports, the egress gateway and the workload's other networks keep working.
+     */
+    public EndpointOptions isolated() {
+        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true);
+    }
+
+    /** Returns whether the endpoint is isolated from the rest of its network. */
+    public boolean isIsolated() {
+        return isIsolated;
     }
 
     /** Returns whether the workload may use the node's egress gateway. */
@@ -117,12 +136,13 @@ public final class EndpointOptions {
                 && gateway == that.gateway
                 && Objects.equals(looseDevice, that.looseDevice)
                 && Objects.equals(reservation, that.reservation)
-                && isAnsweredAnywhere == that.isAnsweredAnywhere;
+                && isAnsweredAnywhere == that.isAnsweredAnywhere
+                && isIsolated == that.isIsolated;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere);
+        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
     }
 
     @Override
@@ -135,6 +155,7 @@ public final class EndpointOptions {
         return text
                 + (looseDevice == null ? "" : ", loose device " + looseDevice)
                 + (reservation == null ? "" : ", reservation " + reservation)
-                + (isAnsweredAnywhere ? ", answered anywhere" : "");
+                + (isAnsweredAnywhere ? ", answered anywhere" : "")
+                + (isIsolated ? ", isolated" : "");
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.mesh.IngressEndpoint;
+import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * clients. Thread-safe.
  */
 public final class NetworkPorts {
-    private static final int MAX_NAME_LENGTH = 63;
 
     private final NodeContext node;
     private final OverlayNetwork network;
@@ -125,9 +125,9 @@ public final class NetworkPorts {
             before.close();
         }
         if (ingress == null) {
-            String name = "ingress-" + node.name();
-            ingress = network.attach(EndpointSpec.named(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)))
-                    .sockets());
+
+            ingress = network.attach(
+                    EndpointSpec.named(EndpointRecord.ingressName(node.name())).sockets());
             ingress.speakForClients();
         }
         referenceCount++;

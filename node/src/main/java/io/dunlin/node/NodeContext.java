@@ -70,6 +70,7 @@ final class NodeContext {
     private final Devices devices;
 
     private final ExternalClients clients;
+    private final IsolatedEndpoints isolated;
     private final StandIns standIns = new StandIns();
 
     /**
@@ -130,10 +131,11 @@ final class NodeContext {
         this.services =
                 new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, onServicesChanged);
         this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
+        this.isolated = new IsolatedEndpoints(services.isolation(), names);
         shutdown.add(ShutdownSequence.Component.NAMES, names::close);
         var flows = new FlowTable(config.maxFlows(), entropy);
         this.clients = new ExternalClients(entropy.nextLong());
-        var shared = new ServiceFlows(flows, services.table(), services.served(), clients);
+        var shared = new ServiceFlows(flows, services.table(), services.served(), clients, services.isolation());
         this.prober = new PathProber(
                 config.name(),
                 dataPath,
@@ -351,6 +353,10 @@ final class NodeContext {
      */
     ExternalClients clients() {
         return clients;
+    }
+
+    IsolatedEndpoints isolated() {
+        return isolated;
     }
 
     /** Returns the DNS server. The caller must hold the lock. */

@@ -31,7 +31,7 @@ final class NodeSockets {
                 spec.name(),
                 device,
                 spec.addresses(),
-                new EndpointNames(network),
+                new EndpointNames(network, spec.name()),
                 new EndpointRoutes(network, options));
     }
 

@@ -111,6 +111,22 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
+    /**
+     * Declares whether an endpoint is to be {@linkplain EndpointOptions#isolated isolated}, whatever its options. The
+     * endpoint need not be attached, and the setting lasts until it is cleared. An attached endpoint is isolated at
+     * once, and stays so until it is detached.
+     */
+    public void isolate(String endpoint, boolean isIsolated) {
+        synchronized (node.lock()) {
+            node.isolated().request(this, endpoint, isIsolated);
+        }
+    }
+
+    /** Returns whether an endpoint is isolated, or will be once it is attached. Does not block. */
+    public boolean isIsolated(String endpoint) {
+        return node.isolated().contains(this, endpoint);
+    }
+
     /** Returns the overlay MTU, which is the maximum size of an inner IP packet in bytes. */
     public int mtu() {
         return mtu;
@@ -290,6 +306,7 @@ public final class OverlayNetwork implements AutoCloseable {
                 node.clients().serve(vni, List.of(service), endpoint.addresses(), spec.subnets());
             }
             node.names().attached(vni, spec, endpoint, options.isAnsweredAnywhere(), plan.gatewaysOf(endpoint));
+            node.isolated().attached(this, attached);
             ClusterMember member = node.member();
             if (member != null) {
                 member.announce(endpoint.name(), record);
@@ -437,6 +454,7 @@ public final class OverlayNetwork implements AutoCloseable {
         try {
             node.devices().release(endpoint.device());
         } finally {
+            node.isolated().detached(this, endpoint);
             detachedTraffic = detachedTraffic.plus(endpoint.traffic());
             endpoint.cleanUp();
             if (endpoint.options().reservation().isEmpty()) {

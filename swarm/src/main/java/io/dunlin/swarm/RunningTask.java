@@ -72,4 +72,9 @@ public interface RunningTask {
     default ProbeResult probe(List<String> command, Duration timeout) throws IOException, InterruptedException {
         return new ProbeResult(false, "this kind of task does not support health commands");
     }
+
+    /** Returns the ID of the task's container, or empty if it runs in none. */
+    default Optional<String> containerId() {
+        return Optional.empty();
+    }
 }

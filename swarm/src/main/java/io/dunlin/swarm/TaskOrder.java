@@ -56,4 +56,14 @@ public interface TaskOrder {
     default Optional<RegistryCredentials> registryCredentials() throws IOException {
         return Optional.empty();
     }
+
+    /** Returns the ID of the task's service, or an empty string if it is unknown. */
+    default String serviceId() {
+        return "";
+    }
+
+    /** Returns the ID of the node that runs the task, or an empty string if it is unknown. */
+    default String nodeId() {
+        return "";
+    }
 }

@@ -43,11 +43,15 @@ class MemoryTaskOptionsTest {
         final TaskOrder order;
         final List<Endpoint> endpoints = new ArrayList<>();
         final List<ServerSocket> sockets = new ArrayList<>();
+        final List<String> isolatedAtStart = new ArrayList<>();
         volatile boolean isHealthy;
 
         Server(TaskOrder order) throws IOException {
             this.order = order;
             for (OverlayNetwork network : order.networks()) {
+                if (network.isIsolated(order.name())) {
+                    isolatedAtStart.add(network.spec().name());
+                }
                 endpoints.add(network.attach(EndpointSpec.named(order.name()).sockets()));
                 ServerSocket socket = endpoints.getLast().serverSocketFactory().createServerSocket(PORT);
                 sockets.add(socket);
@@ -182,6 +186,19 @@ class MemoryTaskOptionsTest {
         awaitBackends();
         await(() -> task().health() == SwarmTask.Health.UNHEALTHY);
         assertThat(task().why()).startsWith("unhealthy: no database");
+    }
+
+    @Test
+    void aTaskIsIsolatedOnlyInTheIngressNetworkAndOnlyWhileItIsAssigned() throws IOException {
+        manager.swarm()
+                .createService(service(SERVER.set(TaskOption.NETWORK, NetworkAttachment.of("ingress"))
+                        .set(TaskOption.ISOLATED, true)));
+        await(() -> !servers.isEmpty());
+
+        Server server = servers.getFirst();
+        assertThat(server.isolatedAtStart).containsExactly("ingress");
+        manager.swarm().removeService(null, "web");
+        await(() -> !server.order.networks().getLast().isIsolated(server.order.name()));
     }
 
     @Test

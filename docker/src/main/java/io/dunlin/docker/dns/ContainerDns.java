@@ -186,11 +186,16 @@ public final class ContainerDns {
 
     private Optional<Lookup> lookUp(String sandbox, byte[] query, boolean isStream) {
         List<Member> own = membersOf(sandbox);
-        List<Zone> zones = own.stream()
-                .flatMap(member -> member.overlay().services().zone().stream())
-                .toList();
+        List<Zone> zones =
+                own.stream().flatMap(member -> zoneOf(member).stream()).toList();
         Optional<Zone> all = zones.stream().findFirst().map(first -> first.beside(zones.subList(1, zones.size())));
         return Lookup.of(query, isStream, all, name -> isLocal(name, own));
+    }
+
+    /** Returns the names that a container can resolve in a network, which are none if it is isolated there. */
+    private static Optional<Zone> zoneOf(Member member) {
+        boolean isIsolated = member.overlay().isIsolated(member.container());
+        return member.overlay().services().zone().map(zone -> isIsolated ? Zone.of(zone.spec()) : zone);
     }
 
     private boolean isLocal(String name, List<Member> clientMemberships) {

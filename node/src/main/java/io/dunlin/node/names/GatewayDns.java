@@ -143,7 +143,7 @@ public final class GatewayDns {
     private @Nullable Zone zoneOf(PacketBatch batch, int index, int vni) {
         ServiceDirectory current = directory.get();
         Zone zone = current.zone(vni);
-        return zone == null || workloads.hasNoMultiNetworkWorkloads()
+        return zone == null || workloads.hasOnlyPlainWorkloads()
                 ? zone
                 : workloads.zoneOf(IpHeader.source(batch.memory(), batch.start(index)), vni, zone, current);
     }

@@ -132,6 +132,11 @@ public final class NodeDns implements AutoCloseable {
         }
     }
 
+    /** Hides the names of an attached endpoint's network from its workload, until the endpoint is detached. */
+    public void isolate(Vni vni, EndpointSpec endpoint) {
+        workloads.isolate(vni, endpoint);
+    }
+
     /** Returns whether the workload with the given address is attached to further networks. Thread-safe. */
     public boolean hasOtherNetworks(Vni vni, IpAddress address) {
         return !workloads.otherNetworks(vni, address).isEmpty();

@@ -8,22 +8,25 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the workloads that are attached to several networks, so that the DNS server of one network can resolve names
- * in all of those networks. All endpoints in one network namespace belong to the same workload. Modified under the
- * node's lock, and read by the worker threads.
+ * in all of those networks. All endpoints in one network namespace belong to the same workload. A workload resolves no
+ * names of a network in which it is isolated. Modified under the node's lock, and read by the worker threads.
  */
 public final class WorkloadNetworks {
     private final Map<EndpointSpec.Place, List<Attached>> byPlace = new HashMap<>();
+    private final Set<Attached> isolated = new HashSet<>();
 
     /**
-     * The additional networks of each multi-network workload, keyed by VNI and IP address. The map is an immutable
-     * snapshot that is replaced on each change.
+     * The additional networks of each workload that has several or is isolated, keyed by VNI and IP address. The map is
+     * an immutable snapshot that is replaced on each change.
      */
     private volatile AddressMap<OtherNetworks> others = AddressMap.empty();
 
@@ -32,12 +35,19 @@ public final class WorkloadNetworks {
      * The zone is cached until the service directory changes.
      */
     private static final class OtherNetworks {
+        private final Vni own;
         private final List<Vni> networks;
+
+        /** The networks in which the workload is isolated. */
+        private final List<Vni> hidden;
+
         private volatile @Nullable CachedZone cached;
 
         private record CachedZone(ServiceDirectory directory, Zone zone) {}
 
-        OtherNetworks(List<Vni> networks) {
+        OtherNetworks(Vni own, List<Vni> networks, List<Vni> hidden) {
+            this.own = own;
+            this.hidden = hidden;
             this.networks = networks;
         }
 
@@ -45,30 +55,44 @@ public final class WorkloadNetworks {
             CachedZone last = cached;
             if (last == null || last.directory != current) {
                 List<Zone> additional = networks.stream()
+                        .filter(network -> !hidden.contains(network))
                         .map(network -> current.zone(network.value()))
                         .filter(Objects::nonNull)
                         .toList();
-                last = new CachedZone(current, primary.beside(additional));
+                Zone visible = hidden.contains(own) ? Zone.of(primary.spec()) : primary;
+                last = new CachedZone(current, visible.beside(additional));
                 cached = last;
             }
             return last.zone;
         }
     }
 
-    private record Attached(Vni network, String name, List<IpAddress> addresses) {}
+    private record Attached(Vni network, String name, List<IpAddress> addresses) {
+        static Attached of(Vni network, EndpointSpec endpoint) {
+            return new Attached(network, endpoint.name(), endpoint.addresses());
+        }
+    }
 
     void attached(Vni network, EndpointSpec endpoint) {
         if (!(endpoint.place() instanceof EndpointSpec.Place.InMemory)) { // in-memory endpoints share no namespace
             List<Attached> attachments = byPlace.computeIfAbsent(endpoint.place(), _ -> new ArrayList<>());
-            attachments.add(new Attached(network, endpoint.name(), endpoint.addresses()));
+            attachments.add(Attached.of(network, endpoint));
             reindex(attachments, others.edit());
         }
     }
 
+    /** Hides the names of an attached endpoint's network from its workload. */
+    void isolate(Vni network, EndpointSpec endpoint) {
+        Attached attached = Attached.of(network, endpoint);
+        isolated.add(attached);
+        reindex(byPlace.getOrDefault(endpoint.place(), List.of(attached)), others.edit());
+    }
+
     void detached(Vni network, EndpointSpec endpoint) {
-        List<Attached> attachments = byPlace.get(endpoint.place());
-        var removed = new Attached(network, endpoint.name(), endpoint.addresses());
-        if (attachments != null && attachments.remove(removed)) {
+        List<Attached> attachments = byPlace.getOrDefault(endpoint.place(), new ArrayList<>());
+        Attached removed = Attached.of(network, endpoint);
+        boolean wasIsolated = isolated.remove(removed);
+        if (attachments.remove(removed) || wasIsolated) {
             AddressMap.Edit<OtherNetworks> edit = others.edit();
             removed.addresses().forEach(address -> edit.remove(network.value(), address.high(), address.low()));
             reindex(attachments, edit);
@@ -80,23 +104,31 @@ public final class WorkloadNetworks {
 
     private void reindex(List<Attached> attachments, AddressMap.Edit<OtherNetworks> edit) {
         List<Vni> all = attachments.stream().map(Attached::network).distinct().toList();
+        List<Vni> hidden = attachments.stream()
+                .filter(isolated::contains)
+                .map(Attached::network)
+                .toList();
         for (Attached each : attachments) {
             List<Vni> additional = all.stream()
                     .filter(network -> !network.equals(each.network()))
                     .toList();
             for (IpAddress address : each.addresses()) {
-                if (additional.isEmpty()) {
+                if (additional.isEmpty() && hidden.isEmpty()) {
                     edit.remove(each.network().value(), address.high(), address.low());
                 } else {
-                    edit.put(each.network().value(), address.high(), address.low(), new OtherNetworks(additional));
+                    edit.put(
+                            each.network().value(),
+                            address.high(),
+                            address.low(),
+                            new OtherNetworks(each.network(), additional, hidden));
                 }
             }
         }
         others = edit.commit();
     }
 
-    /** Returns whether every workload on this node is attached to only one network. Thread-safe. */
-    boolean hasNoMultiNetworkWorkloads() {
+    /** Returns whether every workload on this node resolves exactly the names of one network. Thread-safe. */
+    boolean hasOnlyPlainWorkloads() {
         return others.size() == 0;
     }
 

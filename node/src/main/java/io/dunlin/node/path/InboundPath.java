@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link TunnelEcn} propagates congestion marks from the outer header.
  *   <li>The {@link ForwardingTable} confirms that the source is behind the sending VTEP and that the destination is
  *       local.
+ *   <li>{@link Isolation} drops the packets that an isolated endpoint may not receive.
  *   <li>{@link PeerOffloads} handles checksums and segmentation that a Linux peer offloaded to an interface that
  *       performs neither.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
@@ -312,6 +313,9 @@ public final class InboundPath {
             case Route.Local local -> {
                 if (decap.destinationMac(i) != local.mac() && !isToClient) {
                     batch.drop(i, DropReason.WRONG_MAC);
+                } else if (services.isolation().covers(vni)
+                        && services.isolation().blocksDestination(batch, i, vni)) {
+                    batch.drop(i, DropReason.ISOLATED);
                 } else if (fits(i, local, network, nowNanos)) {
                     if (isFromClient) {
                         // Disable the fast path: every packet of an external client must be tracked, because it may

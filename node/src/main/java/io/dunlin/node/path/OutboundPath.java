@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link PacketDevice#receive} reads IP packets from the endpoint's device.
  *   <li>{@link IpCheck} validates each packet, and {@link Segmenter#check} verifies that a GSO packet can be segmented.
  *   <li>The source address is checked to belong to the endpoint.
+ *   <li>{@link Isolation} drops what an isolated endpoint may not send, and after routing what it may not receive.
  *   <li>{@link ServiceStage}, in networks with services, rewrites the addresses of packets to a virtual IP and of
  *       replies from backends.
  *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
@@ -74,6 +75,9 @@ public final class OutboundPath {
 
     /** Whether the current batch belongs to a network with services. */
     private boolean hasServices;
+
+    /** Whether the current batch belongs to a network with isolated endpoints. */
+    private boolean hasIsolation;
 
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
@@ -128,6 +132,7 @@ public final class OutboundPath {
         }
         ForwardingTable.Network network = table.network(vni);
         hasServices = services.hasServices(vni);
+        hasIsolation = services.isolation().covers(vni);
         boolean isPrefetched = hasServices && network != null && received > 1 && services.isLarge();
         if (isPrefetched) {
             prefetch(vni);
@@ -290,6 +295,10 @@ public final class OutboundPath {
             batch.drop(i, DropReason.SPOOFED_SOURCE);
             return;
         }
+        if (hasIsolation && services.isolation().blocksSource(batch, i, vni, table)) {
+            batch.drop(i, DropReason.ISOLATED);
+            return;
+        }
         if (hasServices && !balance(i, own, vni, trace, nowNanos)) {
             return;
         }
@@ -320,6 +329,8 @@ public final class OutboundPath {
                         && own.equals(services.clients().ingress(vni));
                 if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, isRewritten, nowNanos)) {
                     batch.drop(i, DropReason.SPOOFED_SOURCE);
+                } else if (hasIsolation && services.isolation().blocksDestination(batch, i, vni)) {
+                    batch.drop(i, DropReason.ISOLATED);
                 } else if (fits(i, own, network, nowNanos)) {
                     egress.toDevice(i, local);
                 }

@@ -12,12 +12,17 @@ import java.util.concurrent.atomic.AtomicReference;
  *     service
  * @param networks the networks for which the table is consulted
  * @param clients the clients outside the overlay
+ * @param isolation the filter for isolated endpoints
  */
 public record ServiceFlows(
-        FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks, ExternalClients clients) {
-    /** Creates load-balancing state in which no external clients are registered. */
+        FlowTable flows,
+        AtomicReference<ServiceTable> table,
+        ServedNetworks networks,
+        ExternalClients clients,
+        Isolation isolation) {
+    /** Creates load-balancing state in which no external clients or isolated endpoints are registered. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
-        this(flows, table, networks, new ExternalClients(0));
+        this(flows, table, networks, new ExternalClients(0), new Isolation());
     }
 
     /** Returns an instance with an empty flow table and service table, for a data path that has no services. */

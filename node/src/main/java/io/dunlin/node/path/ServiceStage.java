@@ -13,9 +13,11 @@ public final class ServiceStage {
     private final ServedNetworks networks;
     private final Balancer balancer;
     private final ClientStage clients;
+    private final Isolation isolation;
 
     public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
         this.networks = shared.networks();
+        this.isolation = shared.isolation();
         this.clients = new ClientStage(shared.clients(), shared.table());
         this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
     }
@@ -26,6 +28,10 @@ public final class ServiceStage {
      */
     ClientStage clients() {
         return clients;
+    }
+
+    Isolation isolation() {
+        return isolation;
     }
 
     /**

@@ -65,6 +65,7 @@ public record EndpointRecord(
      */
     public static final int MAX_ADDITIONAL_SERVICES = 8;
 
+    private static final int MAX_NAME_LENGTH = 63;
     private static final int VNI_BYTES = 3;
     private static final int MAC_BYTES = 6;
     private static final int DRAIN_BYTES = 4;
@@ -98,6 +99,12 @@ public record EndpointRecord(
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
         return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation);
+    }
+
+    /** Returns the name of a node's ingress endpoints, by which other nodes recognize them. */
+    public static String ingressName(String node) {
+        String name = "ingress-" + node;
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
     }
 
     /** Returns all services that the endpoint is a backend of. */

@@ -15,6 +15,7 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.path.Isolation;
 import io.dunlin.node.path.ServedNetworks;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
@@ -62,6 +63,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final AtomicReference<ServiceDirectory> directory;
 
     private final ServedNetworks served;
+    private final Isolation isolation = new Isolation();
     private final Runnable onPublished;
     private final Runnable onChanged;
     private final ServiceWatches watches;
@@ -120,6 +122,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      */
     public ServedNetworks served() {
         return served;
+    }
+
+    /** Returns the filter for isolated endpoints, which this registry tells about the ingress endpoints. */
+    public Isolation isolation() {
+        return isolation;
     }
 
     public ServiceDefinitions definitions() {
@@ -288,14 +295,23 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     @Override
     public void entered(Claim claim) {
+        countIngress(claim, 1);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
 
     @Override
     public void left(Claim claim) {
+        countIngress(claim, -1);
         endpoints.leave(claim, changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
+    }
+
+    private void countIngress(Claim claim, int change) {
+        if (!claim.isRetained()
+                && RowKey.name(claim.key()).equalsIgnoreCase(EndpointRecord.ingressName(claim.owner()))) {
+            isolation.countIngress(claim.endpoint().vni(), claim.endpoint().addresses(), change);
+        }
     }
 
     // Publishing.

@@ -30,14 +30,14 @@ class WorkloadNetworksTest {
     @Test
     void endpointsOfOneNamespaceAreOneWorkloadForAsLongAsBothAreThere() {
         workloads.attached(FRONT, IN_FRONT);
-        assertThat(workloads.hasNoMultiNetworkWorkloads()).isTrue();
+        assertThat(workloads.hasOnlyPlainWorkloads()).isTrue();
         workloads.attached(BACK, IN_BACK);
-        assertThat(workloads.hasNoMultiNetworkWorkloads()).isFalse();
+        assertThat(workloads.hasOnlyPlainWorkloads()).isFalse();
         assertThat(besides(FRONT, "10.1.0.2")).containsExactly(BACK);
         assertThat(besides(BACK, "10.2.0.2")).containsExactly(FRONT);
         assertThat(besides(BACK, "10.1.0.2")).as("nobody's in that network").isEmpty();
         workloads.detached(FRONT, IN_FRONT);
-        assertThat(workloads.hasNoMultiNetworkWorkloads()).isTrue();
+        assertThat(workloads.hasOnlyPlainWorkloads()).isTrue();
         workloads.attached(FRONT, IN_FRONT);
         assertThat(besides(BACK, "10.2.0.2")).containsExactly(FRONT);
     }
@@ -48,7 +48,7 @@ class WorkloadNetworksTest {
         workloads.attached(BACK, IN_BACK.namespace("/run/netns/db"));
         workloads.attached(FRONT, EndpointSpec.named("one").address("10.1.0.3").inMemory());
         workloads.attached(BACK, EndpointSpec.named("two").address("10.2.0.3").inMemory());
-        assertThat(workloads.hasNoMultiNetworkWorkloads()).isTrue();
+        assertThat(workloads.hasOnlyPlainWorkloads()).isTrue();
     }
 
     @Test

@@ -192,6 +192,7 @@ class DroppedPacketsTest {
         tested.addAll(Associations.DROPS);
         tested.add(DropReason.CONGESTED); // TunnelEcnTest
         tested.add(DropReason.OUTSIDE_REFUSED); // GatewayNamespaceTest
+        tested.add(DropReason.ISOLATED); // IsolationTest
         // only the operating system can cause these
         tested.addAll(List.of(
                 DropReason.DEVICE_DOWN,

@@ -6,10 +6,12 @@ import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The part of a task's assignment that does not change while the task is on this node.
@@ -18,6 +20,7 @@ import java.util.List;
  * @param service the name of the task's service
  * @param spec the specification, with its templates expanded
  * @param networks the names of the task's networks, starting with the service's own
+ * @param isolatedIn the name of the network in which the task is isolated, if any
  * @param attempts the number of restarts that the slot's earlier tasks have used
  * @param failures the number of failures that an earlier run of this node has reported
  */
@@ -25,9 +28,12 @@ public record Assignment(
         String id,
         String name,
         String service,
+        String serviceId,
+        String nodeId,
         int slot,
         TaskSpec spec,
         List<String> networks,
+        Optional<String> isolatedIn,
         boolean isJob,
         Origin origin,
         int attempts,
@@ -65,9 +71,15 @@ public record Assignment(
                 task.id(),
                 name,
                 service.name(),
+                service.id(),
+                node,
                 task.slot(),
                 spec,
                 view.networksOf(task).stream().map(NetworkEntry::name).toList(),
+                view.networksOf(task).stream()
+                        .filter(network -> network.isIngress() && spec.isSet(TaskOption.ISOLATED))
+                        .map(NetworkEntry::name)
+                        .findFirst(),
                 ServiceTasks.isJob(service.settings()),
                 origin,
                 task.attempts(),

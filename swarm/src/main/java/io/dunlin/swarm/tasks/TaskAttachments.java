@@ -29,6 +29,9 @@ public interface TaskAttachments {
     /** Sends one TCP or UDP probe to the task in the service's own network. Thread-safe. */
     boolean probe(HealthCheck check) throws IOException;
 
+    /** Returns whether another task of the service accepts connections on one of the given TCP ports. */
+    boolean isServedByOthers(List<Integer> ports);
+
     /** Stops all traffic to the task, and removes it from the service's DNS records. */
     void withdraw();
 

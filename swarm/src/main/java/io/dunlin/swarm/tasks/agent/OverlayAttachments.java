@@ -1,15 +1,19 @@
 package io.dunlin.swarm.tasks.agent;
 
+import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.node.NetworkServices;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.TaskAttachments;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +24,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Attaches a task to the overlay networks of a running node. */
 final class OverlayAttachments implements TaskAttachments {
     private final TaskNetworks networks;
+    private final Assignment assignment;
     private final List<String> names;
     private final String service;
     private final Set<String> joined = new LinkedHashSet<>();
 
     /** The backends of the current run, keyed by network name. */
     private final Map<String, Backend> backends = new ConcurrentHashMap<>();
+
+    /** The network in which this task has isolated each endpoint name. */
+    private final Map<String, OverlayNetwork> isolated = new HashMap<>();
 
     private record Backend(OverlayNetwork network, Endpoint endpoint, Readiness readiness) {
         String name() {
@@ -35,13 +43,12 @@ final class OverlayAttachments implements TaskAttachments {
 
     /**
      * Creates the attachments, without joining any network.
-     *
-     * @param names the names of the task's networks, starting with the service's own
      */
-    OverlayAttachments(TaskNetworks networks, List<String> names, String service) {
+    OverlayAttachments(TaskNetworks networks, Assignment task) {
+        this.assignment = task;
         this.networks = networks;
-        this.names = List.copyOf(names);
-        this.service = service;
+        this.names = task.networks();
+        this.service = task.service();
     }
 
     @Override
@@ -51,8 +58,16 @@ final class OverlayAttachments implements TaskAttachments {
         for (String name : names) {
             all.add(joined.contains(name) ? networks.find(name) : networks.join(name));
             joined.add(name);
+            isolate(name, all.getLast(), assignment.name());
         }
         return List.copyOf(all);
+    }
+
+    /** Isolates an endpoint if the task is isolated in the network. This precedes the endpoint's attachment. */
+    private void isolate(String name, OverlayNetwork network, String endpoint) {
+        if (assignment.isolatedIn().filter(name::equals).isPresent() && isolated.put(endpoint, network) == null) {
+            network.isolate(endpoint, true);
+        }
     }
 
     @Override
@@ -74,6 +89,7 @@ final class OverlayAttachments implements TaskAttachments {
     private boolean register(RunningTask task, String name, Readiness readiness, boolean reattaches)
             throws IOException {
         OverlayNetwork network = networks.find(name);
+        isolate(name, network, task.endpoint(name)); // A runner may name its endpoint differently from the task.
         Optional<Endpoint> endpoint = endpoint(task, name, network);
         if (endpoint.isEmpty() && reattaches) {
             task.returnTo(network);
@@ -125,6 +141,20 @@ final class OverlayAttachments implements TaskAttachments {
     }
 
     @Override
+    public boolean isServedByOthers(List<Integer> ports) {
+        Backend own = backends.get(names.getFirst());
+        if (own == null) {
+            return false;
+        }
+        NetworkServices services = own.network().services();
+        return services.status(service).stream()
+                .flatMap(status -> status.backends().stream())
+                .filter(each -> each.state() == State.HEALTHY && !each.name().equalsIgnoreCase(own.name()))
+                .map(services.readiness(service))
+                .anyMatch(readiness -> ports.stream().anyMatch(port -> !readiness.isClosed(port)));
+    }
+
+    @Override
     public void withdraw() {
         for (Backend backend : backends.values()) {
             try {
@@ -149,6 +179,8 @@ final class OverlayAttachments implements TaskAttachments {
     @Override
     public void leave() {
         backends.clear();
+        isolated.forEach((endpoint, network) -> network.isolate(endpoint, false));
+        isolated.clear();
         List<String> all = List.copyOf(joined);
         joined.clear();
         all.forEach(networks::leave);

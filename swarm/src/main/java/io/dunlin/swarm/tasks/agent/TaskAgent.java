@@ -96,7 +96,7 @@ public final class TaskAgent implements AutoCloseable {
                         host,
                         Thread.ofVirtual().factory(),
                         hostname,
-                        task -> new OverlayAttachments(networks, task.networks(), task.service()),
+                        task -> new OverlayAttachments(networks, task),
                         log));
     }
 

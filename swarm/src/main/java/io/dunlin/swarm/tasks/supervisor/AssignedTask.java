@@ -31,6 +31,16 @@ record AssignedTask(Assignment task, List<OverlayNetwork> networks, SecretCache 
     }
 
     @Override
+    public String serviceId() {
+        return task.serviceId();
+    }
+
+    @Override
+    public String nodeId() {
+        return task.nodeId();
+    }
+
+    @Override
     public int slot() {
         return task.slot();
     }

@@ -48,6 +48,9 @@ final class TaskRun {
      */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
+    /** The longest wait for a task that need not listen on its ports. */
+    private static final Duration PORT_GRACE = Duration.ofSeconds(30);
+
     /** The time allowed for a change of a backend's state to propagate to all nodes. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
@@ -155,7 +158,7 @@ final class TaskRun {
         }
         TaskHealth.Verdict verdict = health.verdict();
         context.status().setHealth(verdict.health());
-        Optional<String> obstacle = unattached.or(() -> hasServed || scan.isListening()
+        Optional<String> obstacle = unattached.or(() -> hasServed || !awaitsPorts(ports, scan)
                 ? healthObstacle(verdict)
                 : Optional.of("waiting for the task to listen on " + scan.describeClosed()));
         if (obstacle.isEmpty()) {
@@ -177,6 +180,21 @@ final class TaskRun {
     private Optional<String> register(Readiness readiness) {
         // A runner may attach a new task asynchronously, so a missing endpoint is not replaced at first.
         return context.attachments().register(task, readiness, hasAttached || hasRunFor(SLOW_START));
+    }
+
+    /**
+     * Returns whether the task must listen before it counts as running. With {@link TaskOption#NO_PORT_WAIT}, it is
+     * given some time only if other tasks serve its ports. It then probably will too, and an update should not stop
+     * those tasks until it does.
+     */
+    private boolean awaitsPorts(ServicePorts ports, ServicePorts.Scan scan) {
+        if (scan.isListening()) {
+            return false;
+        }
+        boolean isRequired =
+                !context.spec().isSet(TaskOption.NO_PORT_WAIT) || ports.check().isPresent();
+        return isRequired
+                || !isAdopted && !hasRunFor(PORT_GRACE) && context.attachments().isServedByOthers(scan.closed());
     }
 
     private boolean isStartPeriodOver() {

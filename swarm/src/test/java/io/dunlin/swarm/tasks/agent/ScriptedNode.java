@@ -66,6 +66,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile boolean canAdopt = true;
     volatile Runnable onEnd = () -> {};
     volatile Readiness readiness = Readiness.UNHEALTHY;
+    volatile boolean isServedByOthers;
 
     private TaskAgent agent;
 
@@ -170,6 +171,11 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     private final class Attachments implements TaskAttachments {
+        @Override
+        public boolean isServedByOthers(List<Integer> ports) {
+            return isServedByOthers;
+        }
+
         @Override
         public List<OverlayNetwork> join() {
             return List.of();

@@ -150,11 +150,7 @@ class TaskAgentTest {
                 List.of(new Runner()),
                 Resources.NONE,
                 new AgentEnvironment(
-                        time.host(),
-                        time,
-                        "",
-                        task -> new OverlayAttachments(new OneNetwork(), task.networks(), task.service()),
-                        _ -> {}));
+                        time.host(), time, "", task -> new OverlayAttachments(new OneNetwork(), task), _ -> {}));
         await(() -> swarm.read(state -> !state.capacities().isEmpty()));
     }
 

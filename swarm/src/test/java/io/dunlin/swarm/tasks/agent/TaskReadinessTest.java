@@ -189,6 +189,30 @@ class TaskReadinessTest {
     }
 
     @Test
+    void aTaskThatNeedNotListenRunsAtOnceButGetsTrafficOnlyOnItsOpenPorts() {
+        node.assign(
+                PROGRAM.set(TaskOption.NO_PORT_WAIT, true), service().port(80).port(443));
+        assertThat(node.status()).isEqualTo("RUNNING NONE not listening on TCP port 80, 443");
+        assertThat(node.readiness).isEqualTo(Readiness.except(Set.of(80, 443)));
+        node.advance(120);
+        assertThat(node.status()).startsWith("RUNNING");
+
+        node.tcpPorts = Set.of(80);
+        node.advance(2);
+        assertThat(node.readiness).isEqualTo(Readiness.except(Set.of(443)));
+    }
+
+    @Test
+    void aTaskThatNeedNotListenGetsTimeToDoSoIfOtherTasksServeItsPorts() {
+        node.isServedByOthers = true;
+        node.assign(PROGRAM.set(TaskOption.NO_PORT_WAIT, true), service().port(80));
+        node.advance(29);
+        assertThat(node.status()).isEqualTo("STARTING NONE waiting for the task to listen on TCP port 80");
+        node.advance(2);
+        assertThat(node.status()).isEqualTo("RUNNING NONE not listening on TCP port 80");
+    }
+
+    @Test
     void eachPortIsFollowedForTheTasksLife() {
         node.assign(PROGRAM, service().port(81));
         node.advance(6);

@@ -288,6 +288,11 @@ final class SimulatedHost {
 
     private static final class NoNetwork implements TaskAttachments {
         @Override
+        public boolean isServedByOthers(List<Integer> ports) {
+            return false;
+        }
+
+        @Override
         public List<OverlayNetwork> join() {
             return List.of();
         }
