@@ -44,6 +44,7 @@ public final class ContainerOptions {
             echo "host=$(hostname) pid1=$(cat /proc/1/comm) slot=$SLOT"
             touch /file 2>&1
             echo "caps=$(awk '/CapBnd/ {print $2}' /proc/self/status) nofile=$(ulimit -Sn):$(ulimit -Hn)"
+            echo "groups=$(id -G) oom=$(cat /proc/self/oom_score_adj) $(grep NoNewPrivs /proc/self/status)"
             echo "somaxconn=$(cat /proc/sys/net/core/somaxconn)"
             echo "seed=$(ls /seed) empty=$(ls /empty) bound=$(cat /bound/file /slave/file)"
             touch /bound/other /seed/other /anonymous/other 2>&1
@@ -98,6 +99,11 @@ public final class ContainerOptions {
                 "hostname box-{{.Task.Slot}}",
                 "init true",
                 "read-only true",
+                "group 4242",
+                "limit-pids 321",
+                "oom-score-adj 123",
+                "no-new-privileges true",
+                "open-stdin true",
                 "cap-drop ALL",
                 "cap-drop NET_ADMIN",
                 "cap-add NET_ADMIN",
@@ -170,6 +176,7 @@ public final class ContainerOptions {
         assertThat(text(log))
                 .containsPattern("host=box-1 pid1=(docker|podman)-init slot=1")
                 .contains("/file: Read-only file system", "caps=0000000000001000 nofile=345:678", "somaxconn=77")
+                .containsPattern("groups=.*4242.* oom=123 NoNewPrivs:\\s+1")
                 .contains("seed=file empty= bound=yesyes", "/bound/other: Read-only file system")
                 .doesNotContain("/seed/other", "/anonymous/other")
                 .contains("/scratch 1750 0", "/etc/app.conf 444 70", "color=grey")
@@ -184,6 +191,10 @@ public final class ContainerOptions {
         String container = "/containers/" + task.name() + "." + task.id().substring(0, 6) + "/json";
         assertThat(engine(socket, container))
                 .contains("\"team\":\"waders\"", "\"com.docker.swarm.service.name\":\"app\"")
+                .contains("\"PidsLimit\":321", "\"OpenStdin\":true")
+                .contains("\"com.docker.swarm.node.id\":\"" + swarm.member("h1").id())
+                .contains("\"com.docker.swarm.service.id\":\""
+                        + swarm.service(null, "app").id())
                 .contains("\"Propagation\":\"rslave\"", "\"Test\":[\"NONE\"]");
         assertThat(engine(socket, "/volumes/data-1")).contains("\"tier\":\"gold\"");
         if (socket.endsWith("docker.sock")) {

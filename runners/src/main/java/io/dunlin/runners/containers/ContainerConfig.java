@@ -61,7 +61,10 @@ final class ContainerConfig {
                 .put(Container.RUN_LABEL, Integer.toString(run))
                 .put("dunlin.service", task.service())
                 // Log collectors and dashboards group containers by these labels. The engine gives them no meaning.
+                .put("com.docker.swarm.node.id", task.nodeId())
+                .put("com.docker.swarm.service.id", task.serviceId())
                 .put("com.docker.swarm.service.name", task.service())
+                .put("com.docker.swarm.task", "")
                 .put("com.docker.swarm.task.id", task.id())
                 .put("com.docker.swarm.task.name", task.name());
         for (Map.Entry<String, String> label : task.spec().all(TaskOption.CONTAINER_LABEL)) {

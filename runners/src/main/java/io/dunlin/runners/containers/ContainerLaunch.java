@@ -86,7 +86,9 @@ final class ContainerLaunch {
     private RunningTask launch(ObjectNode config) throws IOException {
         ObjectNode hostConfig = config.withObjectProperty("HostConfig");
         undo.push(() -> engine.removeVolumes(task.id(), run));
-        new ContainerMounts(engine, task, run).addTo(hostConfig);
+        Optional<Object> apiSocket = host.apiMounts().inode();
+        new ContainerMounts(engine, task, run)
+                .addTo(hostConfig, host.apiMounts().redirect(task.spec()));
         host.wiring().describe(task, hostConfig);
         Container container = engine.create(task.name(), task.id(), run, config);
         undo.push(() -> host.finished().discard(container));
@@ -95,7 +97,9 @@ final class ContainerLaunch {
         Wiring.Link link = OwnDnsLink.around(host.wiring().attach(container, task), task);
         undo.push(link::close);
         engine.start(container);
-        return new RunningContainer(host, container, state(container), link, check);
+        ContainerState state = state(container);
+        host.apiMounts().follow(container, state.pid(), task.spec(), apiSocket);
+        return new RunningContainer(host, container, state, link, check);
     }
 
     private ContainerState state(Container container) throws IOException {

@@ -7,6 +7,7 @@ import io.dunlin.runners.programs.SecretFiles;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,12 +41,13 @@ record ContainerMounts(TaskEngine engine, TaskOrder task, int run) {
                 .put("ReadOnly", mount.isReadOnly());
     }
 
-    void addTo(ObjectNode host) throws IOException {
+    /** Adds the mounts of the task's specification, in which sources may have been replaced. */
+    void addTo(ObjectNode host, TaskSpec spec) throws IOException {
         var files = new SecretFiles(task.id());
-        task.spec().secrets().forEach(secret -> addFile(host, files.file(secret), secret.path()));
-        task.spec().all(TaskOption.CONFIG).forEach(config -> addFile(host, files.file(config), config.containerPath()));
-        task.spec().mounts().forEach(host.putArray("Binds")::add);
-        List<TaskMount> mounts = task.spec().all(TaskOption.MOUNT);
+        spec.secrets().forEach(secret -> addFile(host, files.file(secret), secret.path()));
+        spec.all(TaskOption.CONFIG).forEach(config -> addFile(host, files.file(config), config.containerPath()));
+        spec.mounts().forEach(host.putArray("Binds")::add);
+        List<TaskMount> mounts = spec.all(TaskOption.MOUNT);
         for (int i = 0; i < mounts.size(); i++) {
             if (engine.isPodman()) {
                 addForPodman(host, mounts.get(i), i);

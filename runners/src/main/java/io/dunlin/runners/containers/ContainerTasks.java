@@ -53,7 +53,6 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     private final AtomicInteger polls = new AtomicInteger();
     private volatile Map<String, String> labels = Map.of();
 
-    @SuppressWarnings("unused")
     private volatile Optional<Path> engineApi = Optional.empty();
 
     private volatile Consumer<String> log = _ -> {};
@@ -111,7 +110,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     private synchronized HostEngine host() throws IOException {
         if (found == null) {
-            found = HostEngine.find(sockets, directory, message -> log.accept(message));
+            found = HostEngine.find(sockets, directory, engineApi, message -> log.accept(message));
         }
         return found;
     }
@@ -121,6 +120,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         HostEngine host;
         try {
             host = host();
+            host.apiMounts().refresh();
             host.api().ping();
         } catch (IOException e) {
             polls.set(0);
@@ -172,6 +172,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         if (!state.isRunning()) {
             return new RunningContainer(host, container, state, Wiring.Link.NONE, Optional.empty());
         }
+        host.apiMounts().follow(container, state.pid(), task.spec(), Optional.empty());
         Optional<TaskHealthCheck> check = new Images(host.api()).healthCheck(state.image());
         Wiring.Link link = OwnDnsLink.around(host.wiring().adopt(container, state.pid(), task), task);
         return new RunningContainer(host, container, state, link, check);

@@ -76,6 +76,11 @@ final class RunningContainer implements RunningTask {
     }
 
     @Override
+    public Optional<String> containerId() {
+        return Optional.of(container.id());
+    }
+
+    @Override
     public CompletableFuture<Integer> ended() {
         return ended.copy();
     }
@@ -112,6 +117,7 @@ final class RunningContainer implements RunningTask {
 
     @Override
     public void end(Duration grace) throws IOException {
+        host.apiMounts().forget(container);
         try {
             host.finished().retire(container, grace);
         } catch (DaemonUnreachableException e) {

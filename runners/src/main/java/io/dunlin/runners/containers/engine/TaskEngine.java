@@ -159,7 +159,7 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
     public InputStream log(Container container, String parameter) throws IOException {
         String log = path(container) + "/logs?stdout=1&stderr=1&timestamps=1&" + parameter;
         try {
-            return client.open(log, REQUEST_TIMEOUT);
+            return TerminalFrames.of(client.open(log, REQUEST_TIMEOUT));
         } catch (EngineException e) {
             if (e.isUnknown() || e.isConflict()) { // A conflict means that the container is being removed.
                 return InputStream.nullInputStream();

@@ -86,4 +86,26 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     private static AssertionError unexpected(Throwable thrown) {
         return new AssertionError("unexpected exception from a native call", thrown);
     }
+
+    /** syscall(2), which takes a sixth argument. It is linked on first use, because few nodes need it. */
+    static final class SystemCall {
+        @SuppressWarnings("restricted")
+        private static final MethodHandle SYSCALL = Linker.nativeLinker()
+                .downcallHandle(
+                        SYMBOLS.findOrThrow("syscall"),
+                        SIGNATURE.appendArgumentLayouts(JAVA_LONG),
+                        Linker.Option.firstVariadicArg(1),
+                        ERRNO);
+
+        private SystemCall() {}
+
+        /** Makes the system call with the given number, and returns its result or the negated errno. */
+        static int call(CallState state, long number, long a, long b, long c, long d, long e) {
+            try {
+                return state.orError((int) SYSCALL.invokeExact(state.memory(), number, a, b, c, d, e));
+            } catch (Throwable t) {
+                throw unexpected(t);
+            }
+        }
+    }
 }

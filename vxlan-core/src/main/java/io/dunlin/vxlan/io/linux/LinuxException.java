@@ -91,6 +91,7 @@ public final class LinuxException extends IOException {
                     case EPERM -> "needs CAP_SYS_ADMIN in both the current and the target namespace: run as root";
                     default -> null;
                 };
+            case "open_tree", "move_mount", "mount", "umount" -> "needs Linux 5.2 or later, and CAP_SYS_ADMIN";
             case "bind" ->
                 switch (errno) {
                     case EADDRINUSE -> "another socket is bound to that port; find its process with 'ss -lunp'";
