@@ -77,6 +77,7 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.6.3</dnsjava.version>
+    <docker-java.version>3.7.1</docker-java.version>
     <errorprone.version>2.50.0</errorprone.version>
     <jackson.version>2.22.4</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -211,6 +212,13 @@
         <groupId>com.squareup.okhttp3</groupId>
         <artifactId>mockwebserver3</artifactId>
         <version>${okhttp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-bom</artifactId>
+        <version>${docker-java.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

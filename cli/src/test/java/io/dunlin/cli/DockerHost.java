@@ -95,6 +95,11 @@ final class DockerHost implements AutoCloseable {
         return "192.168.39." + number;
     }
 
+    /** Returns the host's root directory, as seen from outside its mount namespace. */
+    Path root() {
+        return Path.of("/proc", String.valueOf(initPid), "root");
+    }
+
     private Path log(String program) {
         return disk.resolve(program + ".log");
     }
@@ -229,18 +234,25 @@ final class DockerHost implements AutoCloseable {
 
     /** Starts the Docker daemon with live restore, and waits until it accepts requests. */
     void startDaemon() {
-        daemon = start(
-                "dockerd",
-                List.of(
-                        "dockerd",
-                        "--data-root=" + disk.resolve("docker"),
-                        "--exec-root=/run/docker",
-                        "--pidfile=/run/docker.pid",
-                        "--host=unix:///run/docker.sock",
-                        "--cgroup-parent=/" + cgroup,
-                        "--bridge=none",
-                        "--iptables=false",
-                        "--live-restore"));
+        startDaemon(List.of("dockerd", "--live-restore"));
+    }
+
+    /** Starts a Docker daemon that can enter swarm mode, which excludes live restore. Its node gets the host's name. */
+    void startSwarmDaemon() {
+        startDaemon(List.of("unshare", "--uts", "sh", "-c", "hostname h" + number + " && exec dockerd \"$@\"", "sh"));
+    }
+
+    private void startDaemon(List<String> program) {
+        var command = new ArrayList<>(program);
+        command.addAll(List.of(
+                "--data-root=" + disk.resolve("docker"),
+                "--exec-root=/run/docker",
+                "--pidfile=/run/docker.pid",
+                "--host=unix:///run/docker.sock",
+                "--cgroup-parent=/" + cgroup,
+                "--bridge=none",
+                "--iptables=false"));
+        daemon = start("dockerd", command);
         Await.await(this::logTail, () -> run("docker", "info").status() == 0);
     }
 

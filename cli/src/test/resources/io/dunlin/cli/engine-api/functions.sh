@@ -1,0 +1,33 @@
+# The shell functions that commands.txt uses.
+set -o pipefail
+
+# A task's program. It prints a line on each stream, and exits at once when it is stopped.
+IDLE=(sh -c 'trap exit TERM; echo out; echo err >&2; sleep 1000 & wait')
+
+# create OPTION...: creates a service that runs IDLE.
+create() { docker service create --detach --no-resolve-image "$@" busybox "${IDLE[@]}"; }
+
+update() { docker service update --detach --no-resolve-image "$@"; }
+
+deploy() { docker stack deploy --resolve-image never --compose-file stack.yml "$@"; }
+
+# states SERVICE STATE...: succeeds if these are the states of all tasks of the service, in alphabetical order.
+states() { [ "$(docker service ps --format '{{.CurrentState}}' "$1" | cut -d ' ' -f 1 | sort | xargs)" = "${*:2}" ]; }
+
+# updated SERVICE STATE: succeeds if the service's update is in that state.
+updated() { [ "$(docker service inspect --format '{{.UpdateStatus.State}}' "$1")" = "$2" ]; }
+
+# logged SERVICE COUNT: succeeds if the service's log has that many lines.
+logged() { [ "$(docker service logs "$1" 2>&1 | wc -l)" = "$2" ]; }
+
+# task SERVICE: prints the ID of the service's first current task.
+task() { docker service ps --quiet --no-trunc --filter desired-state=running "$1" | sed -n 1p; }
+
+# events OPTION...: prints the events since the time in ~/start.
+events() { docker events --since "$(cat ~/start)" --until 0s --format '{{.Scope}} {{.Type}} {{.Action}} {{.Actor.Attributes.name}}' "$@"; }
+
+# Fails after a pause, which keeps a wait from taking the CPU away from the tasks that it waits for.
+not_yet() { sleep 0.2; false; }
+
+# Prints the state of the swarm, for the message of a wait that failed.
+describe() { docker service ls; docker service ps --no-trunc $(docker service ls --quiet); docker ps --all; docker network ls; }
