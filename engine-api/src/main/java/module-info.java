@@ -12,6 +12,8 @@ module io.dunlin.engine {
     requires static transitive org.jspecify;
 
     exports io.dunlin.engine;
+    exports io.dunlin.engine.assembly to
+            io.dunlin.daemon;
     exports io.dunlin.engine.host to
             io.dunlin.daemon;
 }

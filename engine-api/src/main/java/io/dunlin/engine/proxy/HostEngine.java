@@ -256,9 +256,13 @@ public final class HostEngine {
         return "/v" + version.get().clamp(range.min(), range.max()) + target;
     }
 
-    /** Returns the newest version that the engine supports. */
-    public ApiVersion newestVersion() throws IOException {
-        return versions().max();
+    /** Returns whether an engine is present whose newest version is at least the given one. */
+    public boolean supports(ApiVersion version) {
+        try {
+            return versions().max().compareTo(version) >= 0;
+        } catch (IOException e) {
+            return false; // an absent engine supports nothing
+        }
     }
 
     private Versions versions() throws IOException {

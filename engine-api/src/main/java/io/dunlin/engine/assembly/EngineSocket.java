@@ -1,0 +1,91 @@
+package io.dunlin.engine.assembly;
+
+import io.dunlin.engine.host.EngineHost;
+import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.server.ApiServer;
+import io.dunlin.node.local.LocalServer;
+import io.dunlin.node.local.SocketFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Engine API of one node on a Unix socket that only its owner may open. Starting it only binds the socket: the
+ * routes, Netty and Jackson are loaded when the first client connects. Thread-safe.
+ */
+public final class EngineSocket implements Closeable {
+    private static final SocketFile.Purpose PURPOSE =
+            new SocketFile.Purpose("Engine API socket", "the path of the Engine API socket", "another path");
+
+    /** Docker never closes an idle connection, and some client libraries fail on a pooled one that was closed. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofDays(365);
+
+    // All other classes of this module receive these as arguments.
+    private static final Supplier<InstantSource> SYSTEM_CLOCK = InstantSource::system;
+    private static final Supplier<RandomGenerator> SYSTEM_RANDOM = Random::new;
+
+    private final EngineHost host;
+    private final Path path;
+    private final InstantSource clock;
+    private final LocalServer listener;
+
+    // Guarded by this.
+    private @Nullable Routes routes;
+    private @Nullable ApiServer server;
+    private boolean isClosed;
+
+    private EngineSocket(EngineHost host, Path path, InstantSource clock, RandomGenerator random) throws IOException {
+        this.host = host;
+        this.path = path;
+        this.clock = clock;
+        this.listener = LocalServer.start(
+                "engine-api",
+                path,
+                PURPOSE,
+                random,
+                ApiServer.MAX_CONNECTIONS,
+                IDLE_TIMEOUT,
+                (local, connection) -> server().serve(local, connection));
+    }
+
+    /**
+     * Listens at a path. A missing directory is created, and a socket that nothing listens on is replaced.
+     *
+     * @throws io.dunlin.node.local.SocketTakenException if the path is in use or cannot be created
+     */
+    public static EngineSocket start(EngineHost host, Path path) throws IOException {
+        return new EngineSocket(host, path, SYSTEM_CLOCK.get(), SYSTEM_RANDOM.get());
+    }
+
+    private synchronized ApiServer server() throws ClosedChannelException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
+        if (server == null) {
+            var engine = new HostEngine(host::engineSocket, path);
+            routes = new Routes(host, engine, clock);
+            server = new ApiServer(routes.router(), engine, host::log);
+        }
+        return server;
+    }
+
+    /** Removes the socket and closes all connections. The directory stays, since containers may have it mounted. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        try (var _ = routes;
+                var _ = server) {
+            listener.close();
+        }
+    }
+}
