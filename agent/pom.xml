@@ -125,6 +125,9 @@
                 <excludes>
                   <exclude>org.jspecify:*</exclude>
                   <exclude>com.google.errorprone:*</exclude>
+                  <!-- The agent does not serve Docker's Engine API. -->
+                  <exclude>io.dunlin:engine-api</exclude>
+                  <exclude>io.netty:*</exclude>
                 </excludes>
               </artifactSet>
               <!-- Only Bouncy Castle is minimized. The other libraries load classes by name and are included whole. -->

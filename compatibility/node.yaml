@@ -36,6 +36,7 @@ gateway:
   allow: [0.0.0.0/0, "::/0"]
   deny: [169.254.0.0/16, "fe80::/10"]
 control: /run/dunlin/host1.sock
+engineApi: true
 metrics: 127.0.0.1:9464
 ui: 127.0.0.1:8642
 docker: true

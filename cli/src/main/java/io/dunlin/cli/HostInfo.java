@@ -1,8 +1,11 @@
 package io.dunlin.cli;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.dunlin.daemon.api.reply.EngineApiReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes which node features this host supports. The record component names are the JSON keys of {@code info
@@ -10,6 +13,7 @@ import java.util.Map;
  *
  * @param encryption the available encryption engines; a node uses the first
  * @param missing maps the name of each unavailable encryption engine to the reason
+ * @param engineApi the Engine API socket of the running node, or null if no node answers or it predates that API
  */
 record HostInfo(
         String version,
@@ -22,7 +26,8 @@ record HostInfo(
         String privileges,
         String controlSockets,
         List<Interface> interfaces,
-        SwarmInfo swarm) {
+        SwarmInfo swarm,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EngineApiReply engineApi) {
     /** A network interface with at least one address. */
     record Interface(String name, int mtu, List<String> addresses) {}
 
@@ -41,6 +46,10 @@ record HostInfo(
         lines.add(row("control sockets", controlSockets));
         interfaces.forEach(each -> lines.add(
                 row("interface", each.name() + ", MTU " + each.mtu() + ": " + String.join(", ", each.addresses()))));
+        if (engineApi != null) {
+            String path = engineApi.socket();
+            lines.add(row("Engine API", path != null ? "unix://" + path : "no: " + engineApi.reason()));
+        }
         List<String> membership = swarm.lines();
         lines.add(row("swarm", membership.getFirst()));
         membership.stream().skip(1).forEach(line -> lines.add(row("", line)));

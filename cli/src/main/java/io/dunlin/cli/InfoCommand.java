@@ -1,6 +1,10 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.EngineApiReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
+import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipsec.aead.AeadEngines;
@@ -19,6 +23,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +35,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Show this host's capabilities and its swarm.",
             "Shows the Java runtime, the socket type, TUN support and encryption engine that a node would use (and why faster ones are unavailable),"
-                    + " the process's privileges, the addresses available for the data path, and the swarm of the running node."
+                    + " the process's privileges, the addresses available for the data path, and the swarm and Engine API socket of the running node."
         },
         footer = {
             "  overlay-node info",
@@ -87,7 +92,16 @@ final class InfoCommand implements Callable<Integer> {
                 privileges(),
                 ControlPath.directory(System.getenv()).toString(),
                 interfaces(),
-                SwarmInfo.query(node));
+                SwarmInfo.query(node),
+                engineApi());
+    }
+
+    private @Nullable EngineApiReply engineApi() {
+        try (var client = ControlClient.connect(node.socket())) {
+            return client.send(new GetEngineApi());
+        } catch (IOException | BadInput _) {
+            return null; // The row "swarm" says why no node answers. An older node rejects the request.
+        }
     }
 
     private static List<HostInfo.Interface> interfaces() throws IOException {

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.HostName;
 import io.dunlin.daemon.config.ListenAddress;
 import io.dunlin.daemon.config.ListenerCheck;
@@ -9,6 +10,7 @@ import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.config.StatePaths;
 import io.dunlin.daemon.config.UnsatisfiableSettings;
+import io.dunlin.daemon.engine.EngineApiSocket;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
@@ -133,6 +135,14 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable Path docker;
 
     @Option(
+            names = "--engine-api",
+            paramLabel = "PATH|true|false",
+            description =
+                    "Serve Docker's Engine API on the socket PATH, on the default socket, or not at all, overriding the configuration file."
+                            + " Default: $${XDG_RUNTIME_DIR:-/run}/dunlin/engine/docker.sock, unless another node has it.")
+    private @Nullable String engineApi;
+
+    @Option(
             names = "--live-restore",
             description =
                     "Keep swarm tasks running when SIGTERM stops the node, for the restarted node to adopt. SIGINT still stops them.")
@@ -205,6 +215,9 @@ final class RunCommand implements Callable<Integer> {
         shutdown.install(liveRestore || plan.filter(NodePlan::hasLiveRestore).isPresent());
         try {
             host.open(ports);
+            host.openEngineApi(
+                    engineApi(plan),
+                    Optional.ofNullable(docker).map(Path::toAbsolutePath).or(() -> plan.flatMap(NodePlan::docker)));
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 out.println(
@@ -279,6 +292,21 @@ final class RunCommand implements Callable<Integer> {
             throw new BadInput("--state " + state + " is not a directory");
         }
         ListenerCheck.check(metrics(plan), ui(plan), plan);
+        EngineApiSetting setting = engineApi(plan);
+        if (setting.isRequired()) {
+            var _ = EngineApiSocket.path(setting);
+        }
+    }
+
+    private EngineApiSetting engineApi(Optional<NodePlan> plan) {
+        try {
+            return Optional.ofNullable(engineApi)
+                    .map(EngineApiSetting::parse)
+                    .or(() -> plan.flatMap(NodePlan::engineApi))
+                    .orElse(EngineApiSetting.IF_AVAILABLE);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput("--engine-api " + e.getMessage(), e);
+        }
     }
 
     private MonitoringPorts monitoringPorts(Optional<NodePlan> plan) {

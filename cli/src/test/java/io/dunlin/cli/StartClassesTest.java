@@ -15,14 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 class StartClassesTest {
 
     @Test
-    void anIdleNodeLoadsNoJsonMapperAndNoTls(@TempDir Path directory) throws IOException {
+    void anIdleNodeLoadsNoJsonMapperNoNettyAndNoTls(@TempDir Path directory) throws IOException {
         assertThat(classesAtTheStart(directory, """
                 node: lean
                 dataPath: {address: 127.0.213.1, mtu: 1500}
                 networks:
                   - {name: backend, vni: 4096, subnets: [10.0.0.0/24]}
                 """))
-                .contains("io.dunlin.node.OverlayNode")
+                .contains("io.dunlin.node.OverlayNode", "io.dunlin.engine.assembly.EngineSocket")
+                .noneMatch(name -> name.startsWith("io.netty."))
                 .doesNotContain("com.fasterxml.jackson.databind.cfg.BaseSettings", "sun.security.ssl.SSLContextImpl");
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.daemon;
 
 import com.fasterxml.jackson.core.JacksonException;
 import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenerCheck;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
@@ -37,8 +38,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>The daemon reconciles the networks, endpoints and services declared in the file, and serves the control socket. It
- * also serves metrics, the web UI and the Docker network driver if the file enables them. The {@code overlay-node}
- * commands work against it, including {@code swarm init} and {@code swarm join}. It installs no signal handler or
+ * also serves metrics, the web UI, the Docker network driver and Docker's Engine API if the file enables them. The
+ * {@code overlay-node} commands work against it, including {@code swarm init} and {@code swarm join}. It installs no signal handler or
  * shutdown hook, and does not {@linkplain OverlayNode#warmUp warm up} the data path. Several daemons can run in one
  * JVM.
  *
@@ -118,6 +119,7 @@ public final class Daemon implements AutoCloseable {
     private void startOrClose(NodePlan plan) throws IOException {
         try {
             host.open(new MonitoringPorts(plan.metrics(), plan.ui()));
+            host.openEngineApi(plan.engineApi().orElse(EngineApiSetting.DISABLED), plan.docker());
             awaitReady(host.start(Optional.of(plan)).orElseThrow());
         } catch (IOException | RuntimeException e) {
             try {

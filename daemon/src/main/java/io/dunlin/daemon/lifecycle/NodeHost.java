@@ -2,12 +2,15 @@ package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.cni.CniRuntimes;
+import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.docker.DockerDaemon;
+import io.dunlin.daemon.engine.EngineApiSocket;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
@@ -34,6 +37,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final Consumer<String> log;
     private final SwarmHost swarm;
     private final ControlSocket controlSocket;
+    private final EngineApiSocket engineApi;
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable MonitoringPorts monitoringPorts;
 
@@ -64,6 +68,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.log = log;
         this.swarm = new SwarmHost(name, directory, this, log);
         this.controlSocket = new ControlSocket(control, Routes.forHost(swarm));
+        this.engineApi = new EngineApiSocket(swarm, this, log);
     }
 
     public String name() {
@@ -76,6 +81,21 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         // fails.
         monitoringPorts = ports;
         ports.open(controlSocket, swarm::control, log);
+    }
+
+    /**
+     * Opens the Engine API socket, which stays open across node restarts. Call this before {@link #start}.
+     *
+     * @param engineDirectory the runtime directory of the container engine that the node uses
+     * @throws BadInput if the setting requires a socket that cannot be bound
+     */
+    public void openEngineApi(EngineApiSetting setting, Optional<Path> engineDirectory) {
+        engineApi.open(setting, engineDirectory);
+    }
+
+    @Override
+    public EngineApiStatus engineApi() {
+        return engineApi.status();
     }
 
     /**
@@ -93,7 +113,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             log.accept("control socket " + controlSocket.path());
             log.accept("node " + name + " waits: " + IDLE);
         }
-        return plan.map(this::start);
+        Optional<NodeSupervisor> started = plan.map(this::start);
+        engineApi.started();
+        return started;
     }
 
     private Optional<NodePlan> plan() {
@@ -222,7 +244,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         } catch (IOException e) {
             log.accept(OneLine.of(e));
         }
-        try {
+        try (engineApi) {
             if (current != null) {
                 current.close();
             }

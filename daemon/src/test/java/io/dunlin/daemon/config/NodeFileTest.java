@@ -66,7 +66,7 @@ class NodeFileTest {
         assertRejected(
                 GOOD + "swarm: true\n",
                 "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, keys, pools, names,"
-                        + " gateway, control, metrics, ui, docker, liveRestore, associations, networks");
+                        + " gateway, control, engineApi, metrics, ui, docker, liveRestore, associations, networks");
     }
 
     @Test

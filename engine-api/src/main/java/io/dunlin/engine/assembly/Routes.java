@@ -2,7 +2,10 @@ package io.dunlin.engine.assembly;
 
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Router;
+import io.dunlin.engine.nodes.NodeRoutes;
+import io.dunlin.engine.nodes.SwarmRoutes;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.system.SystemRoutes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -19,6 +22,9 @@ final class Routes implements Closeable {
     @SuppressWarnings("UnusedVariable")
     Routes(EngineHost host, HostEngine engine, InstantSource clock) {
         // The node and its swarm.
+        new SystemRoutes(host, engine).addTo(router);
+        new SwarmRoutes(host).addTo(router);
+        new NodeRoutes(host).addTo(router);
 
         // Services.
 

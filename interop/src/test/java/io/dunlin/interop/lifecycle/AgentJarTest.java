@@ -25,6 +25,9 @@ class AgentJarTest {
                             name.matches("META-INF/(MANIFEST.MF|LICENSE|NOTICE)|io/dunlin/agent/[\\w$]+\\.class"));
             assertThat(jar.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".class")))
                     .hasSizeLessThan(5);
+            assertThat(jar.stream().map(ZipEntry::getName))
+                    .noneMatch(name -> name.startsWith("META-INF/dunlin-agent/io/netty/")
+                            || name.startsWith("META-INF/dunlin-agent/io/dunlin/engine/"));
             byte[] premain = jar.getInputStream(jar.getEntry("io/dunlin/agent/Premain.class"))
                     .readAllBytes();
             assertThat(premain[7]).as("the class file version of Java 8").isEqualTo((byte) 52);

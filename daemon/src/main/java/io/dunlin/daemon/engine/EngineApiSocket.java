@@ -1,0 +1,134 @@
+package io.dunlin.daemon.engine;
+
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.config.EngineApiSetting;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.swarm.EngineApiStatus;
+import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.engine.assembly.EngineSocket;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The daemon's Engine API socket. It stays open while the node restarts, joins a swarm or leaves it. Thread-safe.
+ */
+public final class EngineApiSocket implements Closeable {
+    private static final String SETTING = "--engine-api or \"engineApi\"";
+
+    private final SwarmHost host;
+    private final SwarmHost.Node node;
+    private final Consumer<String> log;
+
+    private volatile EngineApiStatus status = EngineApiStatus.unavailable("it is not enabled: set " + SETTING);
+    private volatile @Nullable Served served;
+
+    private record Served(DaemonHost host, Closeable server) {}
+
+    /** Creates an unbound socket. */
+    public EngineApiSocket(SwarmHost host, SwarmHost.Node node, Consumer<String> log) {
+        this.host = host;
+        this.node = node;
+        this.log = log;
+    }
+
+    /**
+     * Returns the path that a setting selects.
+     *
+     * @throws BadInput if no socket can be created there
+     */
+    public static Path path(EngineApiSetting setting) {
+        Path path = setting.path()
+                .orElseGet(() -> ControlPath.directory(System.getenv()).resolve("engine/docker.sock"));
+        if (Files.isDirectory(path) || Files.isRegularFile(path)) {
+            throw new BadInput("Engine API socket path " + path + " is an existing "
+                    + (Files.isDirectory(path) ? "directory" : "file") + ": remove it, or set another path with "
+                    + SETTING);
+        }
+        return ControlPath.checked(path, "Engine API socket", SETTING);
+    }
+
+    /**
+     * Binds the socket. Requests wait until {@link #started} is called. A failure is only logged, unless the user has
+     * asked for the socket.
+     *
+     * @param engineDirectory the runtime directory of the container engine that the node uses
+     * @throws BadInput if the socket is required and cannot be bound
+     */
+    public void open(EngineApiSetting setting, Optional<Path> engineDirectory) {
+        if (!setting.isEnabled()) {
+            return;
+        }
+        try {
+            Path path = path(setting);
+            var daemon = new DaemonHost(host, node, path, engineDirectory, log);
+            served = new Served(
+                    daemon, setting.path().isPresent() ? EngineSocket.start(daemon, path) : bindInTurn(daemon, path));
+            status = EngineApiStatus.served(path);
+            log.accept("Engine API socket " + path);
+        } catch (IOException | BadInput e) {
+            if (setting.isRequired()) {
+                throw new BadInput(OneLine.of(e), e);
+            }
+            status = EngineApiStatus.unavailable(OneLine.of(e));
+            log.accept("running without an Engine API socket: " + status.reason());
+        }
+    }
+
+    /**
+     * Binds the default path under a file lock. Nodes that start together would otherwise each find the path free, and
+     * replace each other's socket.
+     */
+    private static Closeable bindInTurn(DaemonHost daemon, Path path) throws IOException {
+        try (FileChannel turn = openLock(Objects.requireNonNull(path.getParent()))) {
+            var _ = turn.lock();
+            return EngineSocket.start(daemon, path);
+        } catch (OverlappingFileLockException e) {
+            throw new IOException(
+                    "another node in this process is binding " + path + ": set another path with " + SETTING, e);
+        }
+    }
+
+    private static FileChannel openLock(Path directory) throws IOException {
+        try {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot create the Engine API socket in " + directory + ": " + OneLine.reason(e)
+                            + ": set a writable path with " + SETTING,
+                    e);
+        }
+    }
+
+    /** Signals that the daemon has started, so that requests can be answered. */
+    public void started() {
+        Served current = served;
+        if (current != null) {
+            current.host().started();
+        }
+    }
+
+    public EngineApiStatus status() {
+        return status;
+    }
+
+    @Override
+    public void close() throws IOException {
+        Served current = served;
+        if (current != null) {
+            current.server().close();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.engine;
+
+import org.jspecify.annotations.NullMarked;
