@@ -17,7 +17,9 @@ record AddressPool(String id) {
     /** The name of this IPAM driver's address space. It identifies the Docker networks that use this IPAM driver. */
     static final String SPACE = "dunlin";
 
-    private static final String ANY = "0.0.0.0/0";
+    /** The subnet of a pool that covers all addresses. */
+    static final String ANY = "0.0.0.0/0";
+
     // Placeholder gateways are taken from 0.0.0.0/8, which contains no host addresses (RFC 6890).
     private static final int NUMBERS = 1 << 24;
 

@@ -68,7 +68,9 @@ final class IpamDriver {
                     "the cluster allocates addresses from the whole subnet for all hosts: omit --ip-range");
         }
         String subnet = request.path("Pool").asText();
-        AddressPool pool = subnet.isEmpty() ? AddressPool.any(random) : AddressPool.of(Cidr.parse(subnet));
+        AddressPool pool = subnet.isEmpty() || subnet.equals(AddressPool.ANY)
+                ? AddressPool.any(random)
+                : AddressPool.of(Cidr.parse(subnet));
         ObjectNode response = object().put("PoolID", pool.id()).put("Pool", pool.cidr());
         response.putObject("Data").put(GATEWAY, pool.gateway());
         return response;

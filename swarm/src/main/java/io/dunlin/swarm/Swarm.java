@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * later versions may add methods.
  *
  * <p>A node is identified by its name, its ID or a prefix of its ID; a network or service by its name or ID. All
- * methods except {@link #networks}, {@link #services} and {@link #trouble} require a manager: on a worker they throw an
+ * methods except {@link #networks}, {@link #network}, {@link #services} and {@link #trouble} require a manager: on a worker they throw an
  * {@link IOException} that lists the managers. An {@code IOException} is also thrown if the managers have no quorum or
  * are unreachable. A {@link SwarmException} means that the managers rejected the request, and gives the reason.
  */
@@ -91,6 +91,16 @@ public interface Swarm {
      * joined.
      */
     List<SwarmNetwork> networks() throws IOException;
+
+    /**
+     * Looks up a network by name or ID. A worker asks a manager, so it also finds the networks that it has not joined,
+     * but without their {@linkplain SwarmNetwork#attached endpoints}. No quorum is required.
+     *
+     * @throws SwarmException if the swarm has no such network
+     */
+    default SwarmNetwork network(String network) throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support looking up a network");
+    }
 
     /** Creates a network. The returned network includes any settings that the managers assigned automatically. */
     SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException;

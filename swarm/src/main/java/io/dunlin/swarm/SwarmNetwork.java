@@ -24,6 +24,11 @@ public interface SwarmNetwork {
         return subnets().stream().map(subnet -> subnet.address(1)).toList();
     }
 
+    /** Returns the parts of the subnets to which automatic address allocation is restricted, if any. */
+    default List<Cidr> ranges() {
+        return List.of();
+    }
+
     boolean isEncrypted();
 
     boolean isInternal();

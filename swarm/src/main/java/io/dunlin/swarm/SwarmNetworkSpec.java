@@ -22,6 +22,7 @@ public final class SwarmNetworkSpec {
     private final boolean isIngress;
     private final int underlayMtu;
     private final SortedMap<String, String> labels;
+    private final boolean allocatesIpv4;
 
     private SwarmNetworkSpec(
             NetworkSpec network,
@@ -30,7 +31,8 @@ public final class SwarmNetworkSpec {
             boolean isAttachable,
             boolean isIngress,
             int underlayMtu,
-            SortedMap<String, String> labels) {
+            SortedMap<String, String> labels,
+            boolean allocatesIpv4) {
         this.network = network;
         this.ranges = List.copyOf(ranges);
         this.gateways = List.copyOf(gateways);
@@ -38,6 +40,7 @@ public final class SwarmNetworkSpec {
         this.isIngress = isIngress;
         this.underlayMtu = underlayMtu;
         this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+        this.allocatesIpv4 = allocatesIpv4;
     }
 
     /** Returns the specification of an attachable network with the given name. */
@@ -54,7 +57,7 @@ public final class SwarmNetworkSpec {
             throw new IllegalArgumentException("network \"" + network.name()
                     + "\": cannot set the MTU of a swarm network: set the underlay MTU instead");
         }
-        return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>());
+        return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>(), false);
     }
 
     /** Encrypts all of the network's traffic between nodes. */
@@ -67,8 +70,17 @@ public final class SwarmNetworkSpec {
         return with(network.subnet(cidr));
     }
 
+    /**
+     * Gives the network an IPv4 subnet from the swarm's address pools if only an IPv6 subnet is specified. Otherwise
+     * such a network has no IPv4.
+     */
+    public SwarmNetworkSpec allocateIpv4() {
+        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, true);
+    }
+
     private SwarmNetworkSpec with(NetworkSpec other) {
-        return new SwarmNetworkSpec(other, ranges, gateways, isAttachable, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(
+                other, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
     }
 
     /**
@@ -78,7 +90,8 @@ public final class SwarmNetworkSpec {
     public SwarmNetworkSpec range(String cidr) {
         var all = new ArrayList<>(ranges);
         all.add(Cidr.parse(cidr));
-        return new SwarmNetworkSpec(network, all, gateways, isAttachable, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(
+                network, all, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
     }
 
     /**
@@ -88,29 +101,30 @@ public final class SwarmNetworkSpec {
     public SwarmNetworkSpec gateway(String address) {
         var all = new ArrayList<>(gateways);
         all.add(IpAddress.parse(address));
-        return new SwarmNetworkSpec(network, ranges, all, isAttachable, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, ranges, all, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
     }
 
     /** Restricts the network to the swarm's tasks, so that no other endpoints can be attached. */
     public SwarmNetworkSpec notAttachable() {
-        return new SwarmNetworkSpec(network, ranges, gateways, false, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, false, isIngress, underlayMtu, labels, allocatesIpv4);
     }
 
     /** Makes this the ingress network, which carries the traffic of published ports. A swarm has only one. */
     public SwarmNetworkSpec ingress() {
-        return new SwarmNetworkSpec(network, ranges, gateways, false, true, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, false, true, underlayMtu, labels, allocatesIpv4);
     }
 
     /** Sets the underlay MTU that all nodes use for this network, overriding each node's own underlay MTU. */
     public SwarmNetworkSpec underlayMtu(int bytes) {
-        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, bytes, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, bytes, labels, allocatesIpv4);
     }
 
     /** Adds a label, which is metadata for users and scripts. */
     public SwarmNetworkSpec label(String key, String value) {
         var all = new TreeMap<>(labels);
         all.put(key, value);
-        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, underlayMtu, all);
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, isAttachable, isIngress, underlayMtu, all, allocatesIpv4);
     }
 
     public NetworkSpec network() {
@@ -125,6 +139,11 @@ public final class SwarmNetworkSpec {
     /** Returns the gateway addresses that have been set. */
     public List<IpAddress> gateways() {
         return gateways;
+    }
+
+    /** Returns whether {@link #allocateIpv4} has been called. */
+    public boolean allocatesIpv4() {
+        return allocatesIpv4;
     }
 
     public boolean isAttachable() {

@@ -102,7 +102,12 @@ public record StandIns(EngineClient client) {
                 .put("CheckDuplicate", true)
                 .put("Driver", DRIVER)
                 .put("Internal", isInternal);
-        network.putObject("IPAM").put("Driver", DRIVER);
+        // Docker accepts --ip only in a network that was given a subnet. The swarm checks the address.
+        network.putObject("IPAM")
+                .put("Driver", DRIVER)
+                .putArray("Config")
+                .addObject()
+                .put("Subnet", "0.0.0.0/0");
         network.putObject("Options").put("name", overlay).put(OPTION, "true");
         String id;
         try {

@@ -2,9 +2,12 @@ package io.dunlin.engine.assembly;
 
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Router;
+import io.dunlin.engine.networks.AttachmentRoutes;
+import io.dunlin.engine.networks.NetworkRoutes;
 import io.dunlin.engine.nodes.NodeRoutes;
 import io.dunlin.engine.nodes.SwarmRoutes;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.secrets.SecretRoutes;
 import io.dunlin.engine.system.SystemRoutes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,7 +34,10 @@ final class Routes implements Closeable {
         // Tasks, logs and events.
 
         // Networks, secrets and configs.
-
+        new NetworkRoutes(host, engine, clock).addTo(router);
+        new AttachmentRoutes(host, engine).addTo(router);
+        SecretRoutes.secrets(host).addTo(router);
+        SecretRoutes.configs(host).addTo(router);
     }
 
     Router router() {

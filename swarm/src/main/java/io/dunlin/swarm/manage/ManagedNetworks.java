@@ -4,6 +4,7 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -15,17 +16,20 @@ import io.dunlin.ipam.Family;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, creates and removes the networks of a swarm. */
@@ -42,6 +46,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             int vni,
             List<Cidr> subnets,
             List<IpAddress> gateways,
+            List<Cidr> ranges,
             boolean isEncrypted,
             boolean isInternal,
             boolean isAttachable,
@@ -66,6 +71,32 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         return member.assignments().orElseThrow().view().networks().stream()
                 .map(each -> describe(each, List.of()))
                 .toList();
+    }
+
+    SwarmNetwork find(String network) throws IOException {
+        Optional<? extends ClusterStore> manager = member.manager();
+        Optional<SwarmNetwork> found;
+        if (manager.isPresent()) {
+            manager.get().catchUp();
+            found = manager.get().read(state -> state.network(network).map(each -> describe(state, each)));
+        } else {
+            found = fetch(network).map(each -> describe(each, List.of()));
+        }
+        return found.orElseThrow(() -> new SwarmException(
+                SwarmException.Reason.NOT_FOUND,
+                "network " + network
+                        + " not found: run \"overlay-node network ls\" on a manager to list the networks"));
+    }
+
+    private Optional<NetworkEntry> fetch(String network) throws IOException {
+        try {
+            return Optional.of(member.network(network));
+        } catch (RejectedException e) {
+            if (!String.valueOf(e.getMessage()).contains("not found")) {
+                throw e; // The managers reject this node.
+            }
+            return Optional.empty();
+        }
     }
 
     private static SwarmNetwork describe(ClusterState state, NetworkEntry network) {
@@ -99,6 +130,10 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .flatMap(plan -> plan.gatewayAddress().stream())
                         .map(ManagedNetworks::ip)
                         .toList(),
+                network.subnets().stream()
+                        .flatMap(plan -> Stream.ofNullable(plan.range()))
+                        .map(range -> Cidr.parse(range.toString()))
+                        .toList(),
                 network.isEncrypted(),
                 network.isInternal(),
                 network.isAttachable(),
@@ -108,7 +143,32 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 attached);
     }
 
+    /** Creates a network that has only an IPv6 subnet so far, with an IPv4 subnet that is free. */
+    private SwarmNetwork createWithIpv4(SwarmNetworkSpec spec) throws IOException {
+        var candidates = new ArrayDeque<>(member.requireManager().read(FreeSubnets::ipv4));
+        if (candidates.isEmpty()) {
+            throw new SwarmException(
+                    SwarmException.Reason.INVALID,
+                    "network " + spec.network().name() + ": the address pools have no free IPv4 subnet: specify one");
+        }
+        while (true) {
+            try {
+                return create(spec.subnet(candidates.remove().toString()));
+            } catch (IllegalStateException e) {
+                if (candidates.isEmpty()) { // Otherwise the subnet may be reserved for a network that is being removed.
+                    throw e;
+                }
+            }
+        }
+    }
+
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
+        List<Cidr> subnets = spec.network().subnets();
+        if (spec.allocatesIpv4()
+                && subnets.size() == 1
+                && !subnets.getFirst().base().isIpv4()) {
+            return createWithIpv4(spec);
+        }
         ClusterStore manager = member.requireManager();
         NetworkEntry entry = entry(spec);
         checkMtu(entry, manager.read(state -> hasIpv6(state, entry)));

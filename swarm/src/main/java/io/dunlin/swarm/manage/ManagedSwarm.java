@@ -123,6 +123,11 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
+    public SwarmNetwork network(String network) throws IOException {
+        return networks.find(network);
+    }
+
+    @Override
     public SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException {
         return networks.create(network);
     }
