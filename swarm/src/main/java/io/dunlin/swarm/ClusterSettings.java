@@ -18,7 +18,7 @@ public interface ClusterSettings {
     /** Returns the validity period of newly issued node certificates. */
     Duration certificateLifetime();
 
-    /** Returns the root CA certificates in PEM format: one, or during a CA rotation the old one and the new one. */
+    /** Returns the root CA certificates in PEM format: one, or during a CA rotation the old one and the new one. A {@link MemorySwarm} has none. */
     List<String> rootCertificates();
 
     /** Returns whether a CA rotation has been started and is not complete. */

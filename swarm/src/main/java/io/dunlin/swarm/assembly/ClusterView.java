@@ -52,7 +52,10 @@ public final class ClusterView {
                         state.poolConfig(),
                         state.dataPathPort(),
                         state.certificateValidity(),
-                        state.roots(),
+                        // An in-memory swarm has a placeholder instead of a certificate.
+                        state.roots().stream()
+                                .filter(root -> root.startsWith("-----BEGIN"))
+                                .toList(),
                         state.roots().size() > 1 || !state.nextRoot().isEmpty(),
                         state.uncertified()));
     }
