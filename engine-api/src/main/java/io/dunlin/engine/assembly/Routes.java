@@ -8,6 +8,7 @@ import io.dunlin.engine.nodes.NodeRoutes;
 import io.dunlin.engine.nodes.SwarmRoutes;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.secrets.SecretRoutes;
+import io.dunlin.engine.services.ServiceRoutes;
 import io.dunlin.engine.system.SystemRoutes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class Routes implements Closeable {
         new NodeRoutes(host).addTo(router);
 
         // Services.
+        new ServiceRoutes(host).addTo(router);
 
         // Tasks, logs and events.
 
