@@ -55,7 +55,7 @@ public final class ServiceDefinition {
         return new ServiceDefinition(spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null);
     }
 
-    /** Sets the ports, load balancing and health check. An update cannot change the name, the mode or the virtual IPs. */
+    /** Sets the ports, load balancing and health check. An update cannot change the name or choose other virtual IPs. */
     public ServiceDefinition spec(ServiceSpec other) {
         return new ServiceDefinition(other, network, published, tasks, replicas, labels, annotations, credentials);
     }
@@ -93,7 +93,7 @@ public final class ServiceDefinition {
         return new ServiceDefinition(spec, network, published, tasks, replicas, labels, other, credentials);
     }
 
-    /** Sets the credentials with which nodes pull the image. They are stored like a secret, and cannot be read back. An update without credentials keeps the stored ones. */
+    /** Sets the credentials with which nodes pull the image. They are stored like a secret, and cannot be read back. An update without credentials keeps the stored ones, and changing them replaces no task. */
     public ServiceDefinition registryCredentials(RegistryCredentials other) {
         return new ServiceDefinition(spec, network, published, tasks, replicas, labels, annotations, other);
     }

@@ -106,7 +106,8 @@ public interface Swarm {
     SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException;
 
     /**
-     * Removes a network.
+     * Removes a network. Tasks of removed services do not prevent that: its name is free at once, and its subnets
+     * and VNI when they have stopped.
      *
      * @param isForced whether to remove the network even if it has endpoints; its services must always be removed first
      * @return the network's state before the removal
@@ -167,7 +168,8 @@ public interface Swarm {
     }
 
     /**
-     * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service.
+     * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service. If
+     * the update's tasks fail and it is rolled back automatically, the whole definition is restored, as in Docker.
      *
      * @param expectedIndex the {@linkplain Revision#index index} that the service must still have
      * @throws SwarmException if the service has another index
@@ -262,6 +264,13 @@ public interface Swarm {
      */
     default List<SwarmTask> allTasks() throws IOException {
         throw new UnsupportedOperationException("this swarm does not support tasks");
+    }
+
+    /** Returns the part of {@link #allTasks()} that belongs to the service with the given ID, which may be none. */
+    default List<SwarmTask> allTasks(String serviceId) throws IOException {
+        return allTasks().stream()
+                .filter(task -> task.serviceId().equals(serviceId))
+                .toList();
     }
 
     /**

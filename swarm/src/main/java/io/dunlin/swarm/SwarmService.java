@@ -4,6 +4,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,6 +125,14 @@ public interface SwarmService {
      * been rolled back automatically. Only managers have it.
      */
     default Optional<ServiceDefinition> previous() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns when the task specification was last replaced, which starts another run of a job, or empty if it never was.
+     * Only managers have it.
+     */
+    default Optional<Instant> tasksChanged() {
         return Optional.empty();
     }
 

@@ -227,7 +227,7 @@ class MemoryTasksTest {
     @Test
     void aTaskGetsItsSecret() throws IOException {
         Swarm api = manager.swarm();
-        assertThatThrownBy(() -> api.createSecret("word", new byte[0])).hasMessageContaining("expected 1 to 32768");
+        assertThatThrownBy(() -> api.createSecret("word", new byte[0])).hasMessageContaining("expected 1 to 512000");
         SwarmSecret secret = api.createSecret("word", "psst".getBytes(StandardCharsets.UTF_8));
         api.createService(
                 "backend",

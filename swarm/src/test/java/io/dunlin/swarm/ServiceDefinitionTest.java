@@ -141,10 +141,9 @@ class ServiceDefinitionTest {
                         .tasks())
                 .contains(before);
         RegistryCredentials rotated = RegistryCredentials.of("images.example", "ci", "hunter3");
-        assertThat(swarm.updateService(null, "web", web -> web.registryCredentials(rotated))
-                        .tasks()
-                        .orElseThrow())
-                .isNotEqualTo(before);
+        SwarmService after = swarm.updateService(null, "web", web -> web.registryCredentials(rotated));
+        assertThat(after.tasks()).contains(before);
+        assertThat(after.update()).isEmpty();
     }
 
     @Test

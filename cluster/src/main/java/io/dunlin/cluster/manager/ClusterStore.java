@@ -104,4 +104,7 @@ public interface ClusterStore {
      * @throws io.dunlin.cluster.rpc.RejectedException if the entry is an ordinary secret
      */
     byte[] decrypt(SecretEntry entry) throws IOException;
+
+    /** Returns whether an entry, which may be an ordinary secret, has the given content. */
+    boolean hasContent(SecretEntry entry, byte[] content) throws IOException;
 }

@@ -314,6 +314,11 @@ public final class Manager implements ClusterStore, Closeable {
         return secrets.decryptForManager(entry);
     }
 
+    @Override
+    public boolean hasContent(SecretEntry entry, byte[] content) throws IOException {
+        return secrets.hasContent(entry, content);
+    }
+
     /** Returns the Raft voters, and which of them are unreachable. */
     public Quorum quorum() {
         return consensus.quorum();

@@ -52,11 +52,6 @@ public final class MemoryClusterMember implements ClusterMember {
         managers.publish(this);
     }
 
-    /** Wraps a command in a request with this node's next sequence number. */
-    Request request(Command command) {
-        return requests.next(command);
-    }
-
     void receive(Assignments latest) {
         if (!isCutOff) {
             assignments = latest;
@@ -130,7 +125,12 @@ public final class MemoryClusterMember implements ClusterMember {
     @Override
     public Outcome change(Command command) throws IOException {
         requireConnected();
-        Request request = request(command);
+        return submit(command);
+    }
+
+    /** Applies a command as this node's next request, even if the node is cut off. */
+    Outcome submit(Command command) {
+        Request request = requests.next(command);
         try {
             return managers.apply(request);
         } finally {
@@ -217,6 +217,11 @@ public final class MemoryClusterMember implements ClusterMember {
         @Override
         public byte[] decrypt(SecretEntry entry) throws IOException {
             return managers.secretCipher(this).decryptForManager(entry);
+        }
+
+        @Override
+        public boolean hasContent(SecretEntry entry, byte[] content) throws IOException {
+            return managers.secretCipher(this).hasContent(entry, content);
         }
     }
 }

@@ -86,11 +86,10 @@ public final class MemoryManagers {
         Command command = isFirst
                 ? new Command.InitSwarm(Identifiers.next(host.random()), entry, ROOT, pools, dataPathPort)
                 : new Command.AddNode(entry, "");
-        Request request = isFirst
-                ? member.request(command)
-                : members.values().iterator().next().request(command);
+        MemoryClusterMember sender =
+                isFirst ? member : members.values().iterator().next();
         members.put(id, member);
-        if (apply(request) instanceof Outcome.Rejected refused) {
+        if (sender.submit(command) instanceof Outcome.Rejected refused) {
             members.remove(id);
             throw new RejectedException(refused.message());
         }

@@ -9,8 +9,10 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.cluster.state.ServiceEntry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
@@ -112,6 +114,11 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
         return decrypt(entry);
     }
 
+    /** Returns whether an entry has the given content. The time that this takes does not reveal where they differ. */
+    boolean hasContent(SecretEntry entry, byte[] content) throws IOException {
+        return MessageDigest.isEqual(content, decrypt(entry));
+    }
+
     private byte[] decrypt(SecretEntry secret) throws IOException {
         try {
             return decrypt(key(), secret);
@@ -137,6 +144,10 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
         return state.tasks().stream()
                 .anyMatch(task -> task.node().equals(node)
                         && task.isWanted()
-                        && task.secrets().contains(name));
+                        && (task.secrets().contains(name)
+                                || state.service(task.service())
+                                        .filter(service ->
+                                                name.equals(service.settings().get(ServiceEntry.CREDENTIALS)))
+                                        .isPresent()));
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceVersions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -199,6 +200,12 @@ public record ServiceTasks(
         return settings.containsKey(JOB);
     }
 
+    /** Returns whether settings reserve processors or memory for each task. No other settings are parsed. */
+    public static boolean reservesResources(Map<String, String> settings) {
+        return !settings.getOrDefault(CPUS, "0").equals("0")
+                || !settings.getOrDefault(MEMORY, "0").equals("0");
+    }
+
     /** Returns the error message for a service whose settings cannot be parsed, including recovery instructions. */
     public static String unreadable(String reason) {
         return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")
@@ -284,12 +291,45 @@ public record ServiceTasks(
         var _ = read(settings); // Unreadable settings must not be changed.
         var after = new TreeMap<>(settings);
         replaceRun(after, run, progress);
+        // The previous image may be in another registry. Without credentials of its own, it keeps the current ones.
+        after.compute(
+                ServiceEntry.CREDENTIALS, (_, now) -> settings.getOrDefault(ServiceEntry.PREVIOUS_CREDENTIALS, now));
         return Collections.unmodifiableSortedMap(after);
+    }
+
+    /**
+     * Returns a service with its whole {@linkplain ServiceVersions#previous previous definition} restored; empty if there
+     * is none. Tasks are replaced only if their specification differs.
+     *
+     * @throws IllegalArgumentException if the settings cannot be read
+     */
+    public static Optional<ServiceEntry> revert(ServiceEntry service, UpdateProgress progress) {
+        return ServiceVersions.previous(service).map(previous -> {
+            if (!service.hasTasks()) {
+                return previous;
+            }
+            String current = of(service).run();
+            var settings = new TreeMap<>(previous.settings());
+            settings.put(ServiceEntry.RUN, current); // The progress is valid only together with this specification.
+            if (of(service).isGlobal() != of(previous).isGlobal()) {
+                Progress.forgetSlots(settings);
+            }
+            if (!current.equals(of(previous).run())) {
+                return previous.settings(rollBack(settings, progress));
+            }
+            if (!isJob(settings)) {
+                Progress.put(settings, Progress.FAILED, "");
+                progress.writeTo(settings);
+            }
+            return previous.settings(settings);
+        });
     }
 
     private static void replaceRun(Map<String, String> settings, String run, UpdateProgress progress) {
         settings.put(ServiceEntry.PREVIOUS_RUN, settings.getOrDefault(ServiceEntry.RUN, ""));
         settings.put(ServiceEntry.RUN, run);
+        String credentials = settings.get(ServiceEntry.CREDENTIALS);
+        settings.compute(ServiceEntry.PREVIOUS_CREDENTIALS, (_, _) -> credentials);
         Progress.reset(settings, progress.startedMillis(), progress.state().isRollback());
         if (!settings.containsKey(JOB)) {
             progress.writeTo(settings);

@@ -256,6 +256,11 @@ public final class ClusterState {
         return data.networks.all();
     }
 
+    /** Returns the removed networks that keep their subnets and VNI until their last task has stopped. */
+    public Collection<NetworkEntry> retiredNetworks() {
+        return data.networks.retired();
+    }
+
     /** Finds a network by its case-insensitive name, or by its ID. */
     public Optional<NetworkEntry> network(String name) {
         return data.networks.namedOrWithId(name);
@@ -325,6 +330,19 @@ public final class ClusterState {
     /** Returns the IDs of a task's networks, in the order of its specification; empty if its service has been removed. */
     public List<String> networksOf(TaskEntry task) {
         return data.networksOf(task);
+    }
+
+    Services serviceTable() {
+        return data.services;
+    }
+
+    /** Returns the ID of the own network in a service's {@linkplain ServiceVersions#previous previous definition}. */
+    public String previousNetwork(ServiceEntry service) {
+        return data.services.previousNetwork(service);
+    }
+
+    public Revisions revisions() {
+        return data.revisions;
     }
 
     Tasks taskTable() {

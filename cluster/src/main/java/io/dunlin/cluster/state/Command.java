@@ -34,6 +34,15 @@ public sealed interface Command {
 
     record SetNode(String node, Availability availability, SortedMap<String, String> labels) implements Command {}
 
+    /**
+     * Replaces all settings of a node, unless it has been changed. Requires format level 7.
+     *
+     * @param expected the {@linkplain Revisions revision index} that the node must have
+     */
+    record UpdateNode(
+            String node, long expected, Role role, Availability availability, SortedMap<String, String> labels)
+            implements Command {}
+
     /** Records the highest state format level that a node's software version supports. */
     record SetLevel(String node, int level) implements Command {}
 
@@ -134,15 +143,21 @@ public sealed interface Command {
      * in. Requires format level 3.
      *
      * @param expected the version that the service must have, or an empty string for any; see {@link #ifUnchanged}
+     * @param switchesMode whether the service gains virtual IPs if it has none, or else loses them. Requires format level 7
      */
-    record UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings, String expected)
+    record UpdateService(
+            String service,
+            List<PublishedPort> ports,
+            SortedMap<String, String> settings,
+            String expected,
+            boolean switchesMode)
             implements Command {
         public UpdateService {
             ports = List.copyOf(ports);
         }
 
         public UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings) {
-            this(service, ports, settings, "");
+            this(service, ports, settings, "", false);
         }
 
         /**
@@ -151,7 +166,18 @@ public sealed interface Command {
          */
         public static UpdateService ifUnchanged(
                 ServiceEntry before, List<PublishedPort> ports, SortedMap<String, String> settings) {
-            return new UpdateService(before.id(), ports, settings, before.version());
+            return new UpdateService(before.id(), ports, settings, before.version(), false);
+        }
+
+        /** Returns a conditional update that gives a service the ports, settings and endpoint mode of {@code after}. */
+        public static UpdateService ifUnchanged(ServiceEntry before, ServiceEntry after) {
+            return new UpdateService(
+                    before.id(), after.ports(), after.settings(), before.version(), before.hasVip() != after.hasVip());
+        }
+
+        /** Returns a service as this update requests it, before any port or virtual IP is allocated. */
+        public ServiceEntry applyTo(ServiceEntry before) {
+            return before.publish(ports).settings(settings).hasVip(before.hasVip() != switchesMode);
         }
     }
 
@@ -217,6 +243,13 @@ public sealed interface Command {
     /** Stores a secret. Requires format level 5, or 7 for labels, a config or registry credentials. */
     record CreateSecret(SecretEntry secret) implements Command {}
 
+    /**
+     * Replaces the labels of a secret or config, unless it has been changed. Requires format level 7.
+     *
+     * @param expected the {@linkplain Revisions revision index} that the secret must have
+     */
+    record UpdateSecret(String id, long expected, SortedMap<String, String> labels) implements Command {}
+
     /** Removes a secret that no service uses. Requires format level 5. */
     record RemoveSecret(String name) implements Command {}
 
@@ -231,10 +264,13 @@ public sealed interface Command {
                 Math.max(
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
+            case UpdateNode _, UpdateSecret _ -> 7;
+            case UpdateService update when update.switchesMode() -> 7;
             case UpdateService update -> Math.max(ServiceEntry.minLevel(update.settings()), 3);
             case CreateSecret(var secret)
             when !secret.isSecret() || !secret.labels().isEmpty() -> 7;
-            case CreateNetwork(var network) when network.hasCustomGateway() -> 7;
+            case CreateNetwork(var network)
+            when network.hasCustomGateway() || network.subnets().contains(NetworkEntry.ANY_IPV4) -> 7;
             case ReportCapacity _, PlanTasks _, ReportTasks _ -> 4;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
             case ProposeRoot _, HoldsRoot _, RotateRoot _, BindKey _ -> 6;

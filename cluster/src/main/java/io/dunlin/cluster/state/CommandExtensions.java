@@ -28,13 +28,13 @@ final class CommandExtensions {
                 !plan.retired().isEmpty()
                         || !plan.updates().isEmpty()
                         || plan.started().stream().anyMatch(task -> task.attempts() != 0);
-            case UpdateService update -> !update.expected().isEmpty();
+            case UpdateService update -> !update.expected().isEmpty() || update.switchesMode();
             case CreateSecret(var secret) -> !secret.labels().isEmpty();
             default -> false;
         };
     }
 
-    /** Returns the closest command that has no extensions. A secret keeps its labels, and is rejected instead. */
+    /** Returns the closest command that has no extensions. A secret with labels or a change of the endpoint mode is kept, and is rejected instead. */
     static Command remove(Command command) {
         return switch (command) {
             case ReportCapacity(var node, var capacity) ->
@@ -52,7 +52,8 @@ final class CommandExtensions {
                         Stream.concat(stopped.stream(), retired.keySet().stream())
                                 .distinct()
                                 .toList());
-            case UpdateService update -> new UpdateService(update.service(), update.ports(), update.settings());
+            case UpdateService update
+            when !update.switchesMode() -> new UpdateService(update.service(), update.ports(), update.settings());
             default -> command;
         };
     }
@@ -66,7 +67,7 @@ final class CommandExtensions {
                 plan.started().forEach(task -> out.int32(task.attempts()));
                 out.stringMap(plan.retired()).list(plan.updates(), CommandExtensions::writeUpdate);
             }
-            case UpdateService update -> out.string(update.expected());
+            case UpdateService update -> out.string(update.expected()).bool(update.switchesMode());
             case CreateSecret(var secret) -> out.stringMap(secret.labels());
             default -> throw new IllegalArgumentException(command.getClass().getSimpleName() + " has no extensions");
         }
@@ -91,7 +92,7 @@ final class CommandExtensions {
                         plan.after(), started, plan.stopped(), in.stringMap(), in.list(CommandExtensions::readUpdate));
             }
             case UpdateService update ->
-                new UpdateService(update.service(), update.ports(), update.settings(), in.string());
+                new UpdateService(update.service(), update.ports(), update.settings(), in.string(), in.bool());
             case CreateSecret(var secret) -> new CreateSecret(secret.labels(in.stringMap()));
             default -> base;
         };
@@ -106,10 +107,11 @@ final class CommandExtensions {
         out.string(update.service())
                 .list(update.ports(), PublishedPort::write)
                 .stringMap(update.settings())
-                .string(update.expected());
+                .string(update.expected())
+                .bool(update.switchesMode());
     }
 
     private static UpdateService readUpdate(ByteReader in) {
-        return new UpdateService(in.string(), in.list(PublishedPort::read), in.stringMap(), in.string());
+        return new UpdateService(in.string(), in.list(PublishedPort::read), in.stringMap(), in.string(), in.bool());
     }
 }

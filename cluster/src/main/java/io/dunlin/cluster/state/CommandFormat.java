@@ -33,6 +33,8 @@ import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
+import io.dunlin.cluster.state.Command.UpdateNode;
+import io.dunlin.cluster.state.Command.UpdateSecret;
 import io.dunlin.cluster.state.Command.UpdateService;
 
 /**
@@ -83,7 +85,7 @@ final class CommandFormat {
             case Detach(var network, var node, var endpoint) ->
                 out.int32(13).string(network).string(node).string(endpoint);
             case CreateService(var service) -> service.write(out.int32(14));
-            case UpdateService(var service, var ports, var settings, String _) ->
+            case UpdateService(var service, var ports, var settings, String _, boolean _) ->
                 out.int32(15).string(service).list(ports, PublishedPort::write).stringMap(settings);
             case RemoveService(var service) -> out.int32(16).string(service);
             case ScheduleKeys(long dueMillis) -> out.int32(17).int64(dueMillis);
@@ -111,6 +113,15 @@ final class CommandFormat {
                 out.int32(30).string(root).string(replacedKey).string(key.id()).stringMap(key.byRoot());
             case BindKey(var node, var presented, var key) ->
                 out.int32(31).string(node).string(presented).string(key);
+            case UpdateNode(var node, long expected, var role, var availability, var labels) ->
+                out.int32(33)
+                        .string(node)
+                        .int64(expected)
+                        .constant(role)
+                        .constant(availability)
+                        .stringMap(labels);
+            case UpdateSecret(var id, long expected, var labels) ->
+                out.int32(34).string(id).int64(expected).stringMap(labels);
         }
     }
 
@@ -153,6 +164,14 @@ final class CommandFormat {
             case 29 -> new HoldsRoot(in.string(), in.string(), in.bool());
             case 30 -> new RotateRoot(in.string(), in.string(), new SealSecretsKey(in.string(), in.stringMap()));
             case 31 -> new BindKey(in.string(), in.string(), in.string());
+            case 33 ->
+                new UpdateNode(
+                        in.string(),
+                        in.int64(),
+                        in.constant(Role.class),
+                        in.constant(Availability.class),
+                        in.stringMap());
+            case 34 -> new UpdateSecret(in.string(), in.int64(), in.stringMap());
             default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }

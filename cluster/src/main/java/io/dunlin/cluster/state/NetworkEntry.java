@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Subnet;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +32,9 @@ public record NetworkEntry(
         boolean isIngress,
         int mtu,
         SortedMap<String, String> labels) {
+    /** In a request, this stands for an IPv4 subnet from the address pools. Requires {@link ClusterState#EXTENDED_LEVEL}. */
+    public static final AddressPlan ANY_IPV4 = AddressPlan.of(Subnet.parse("0.0.0.0/0"));
+
     public NetworkEntry {
         subnets = List.copyOf(subnets);
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -48,6 +52,19 @@ public record NetworkEntry(
     /** Returns whether a subnet has its own gateway address, which nodes below format level 7 would ignore. */
     boolean hasCustomGateway() {
         return subnets.stream().anyMatch(plan -> plan.gateway() != null);
+    }
+
+    boolean hasNameOf(NetworkEntry other) {
+        return name.equalsIgnoreCase(other.name);
+    }
+
+    /** Returns whether a request for another network names this network's VNI, or a subnet that overlaps one of its. */
+    public boolean conflictsWith(NetworkEntry requested) {
+        return requested.vni == vni
+                || subnets.stream()
+                        .anyMatch(own -> requested.subnets.stream()
+                                .anyMatch(other -> !other.equals(ANY_IPV4)
+                                        && other.subnet().overlaps(own.subnet())));
     }
 
     /** Returns a copy with the given VNI and subnets. */

@@ -10,6 +10,7 @@ import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Command.ReleaseAddress;
 import io.dunlin.ipam.Command.ReleaseNumber;
 import io.dunlin.ipam.Command.ReleaseSubnet;
+import io.dunlin.ipam.Family;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.NumberSpace;
 import io.dunlin.ipam.Refusal;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The network table of the cluster state, including the addresses allocated in each network. Not thread-safe. */
@@ -37,12 +39,19 @@ final class Networks {
     private final Map<String, String> idsByName = new TreeMap<>();
     private final SortedMap<String, SortedMap<EndpointKey, Allocation>> allocations = new TreeMap<>();
 
+    /** The removed networks that still hold their subnets and VNI; see {@link NetworkTransitions}. */
+    private final SortedMap<String, NetworkEntry> retired = new TreeMap<>();
+
     Networks(IpamState pools) {
         this.pools = pools;
     }
 
     Collection<NetworkEntry> all() {
         return Collections.unmodifiableCollection(byId.values());
+    }
+
+    Collection<NetworkEntry> retired() {
+        return Collections.unmodifiableCollection(retired.values());
     }
 
     Optional<NetworkEntry> find(String id) {
@@ -68,8 +77,10 @@ final class Networks {
         idsByName.put(lowerCase(network.name()), network.id());
     }
 
-    Outcome create(NetworkEntry requested, long nowMillis) {
-        if (byId.containsKey(requested.id()) || idsByName.containsKey(lowerCase(requested.name()))) {
+    Outcome create(NetworkEntry requested, boolean isExtended, long nowMillis) {
+        if (byId.containsKey(requested.id())
+                || retired.containsKey(requested.id())
+                || idsByName.containsKey(lowerCase(requested.name()))) {
             return Outcome.rejected(Reason.EXISTS, "network with name " + requested.name() + " already exists");
         }
         Optional<NetworkEntry> ingress =
@@ -81,9 +92,20 @@ final class Networks {
         var transaction = new PoolTransaction(pools, nowMillis);
         var requester = new Requester(requested.id());
         int vni = transaction.number(requester, NumberSpace.VNI, requested.vni());
-        List<AddressPlan> subnets = new ArrayList<>(requested.subnets());
-        subnets.forEach(plan -> transaction.subnet(requester, plan));
-        if (subnets.isEmpty()) {
+        List<AddressPlan> subnets = new ArrayList<>();
+        for (AddressPlan plan : requested.subnets()) {
+            if (isExtended && plan.equals(NetworkEntry.ANY_IPV4)) {
+                transaction.subnet(requester, Family.IPV4).ifPresent(subnets::add);
+                continue;
+            }
+            subnets.add(plan);
+            // A claim is idempotent for its requester, so a subnet that is in use must be claimed under another name.
+            boolean isFree = isExtended
+                    && subnets(requested).stream().filter(plan.subnet()::equals).count() == 1
+                    && byId.values().stream().noneMatch(other -> subnets(other).contains(plan.subnet()));
+            transaction.subnet(isFree ? claimant(plan) : requester, plan);
+        }
+        if (requested.subnets().isEmpty()) {
             pools.config().pools().stream()
                     .map(pool -> pool.range().family())
                     .distinct()
@@ -99,31 +121,55 @@ final class Networks {
     }
 
     /**
-     * Removes a network and releases its addresses, subnets and VNI.
-     *
-     * @param isForced whether to remove it even if endpoints are attached
+     * Returns the owner of a subnet that a user has chosen. It is the same for every network, so that a network can be
+     * removed and created again without waiting for the quarantine. The new network has another VNI.
      */
-    Outcome remove(String id, boolean isForced, long nowMillis) {
+    private static Requester claimant(AddressPlan plan) {
+        return new Requester("subnet:" + plan.subnet());
+    }
+
+    /**
+     * Removes a network, but keeps its allocations until it is {@linkplain #release(NetworkEntry, boolean, long)
+     * released}.
+     *
+     * @param isDispensable matches the endpoints that do not prevent the removal
+     */
+    Outcome retire(String id, Predicate<ClusterState.Attached> isDispensable) {
         NetworkEntry network = byId.get(id);
         if (network == null) {
             return notFound(id);
         }
-        SortedMap<EndpointKey, Allocation> allocated = allocations.getOrDefault(id, Collections.emptySortedMap());
-        if (!allocated.isEmpty() && !isForced) {
-            EndpointKey first = allocated.firstKey();
+        List<ClusterState.Attached> users =
+                attached(id).stream().filter(isDispensable.negate()).toList();
+        if (!users.isEmpty()) {
+            ClusterState.Attached first = users.getFirst();
             return Outcome.rejected(
                     Reason.IN_USE,
                     "network " + network.name() + " is in use by endpoint " + first.endpoint() + " of node "
-                            + first.node() + (allocated.size() > 1 ? " and " + (allocated.size() - 1) + " more" : ""));
+                            + first.node() + (users.size() > 1 ? " and " + (users.size() - 1) + " more" : ""));
         }
-        allocated.values().forEach(allocation -> release(network, allocation, nowMillis));
-        allocations.remove(id);
-        var requester = new Requester(id);
-        network.subnets().forEach(plan -> pools.apply(new ReleaseSubnet(requester, plan.subnet(), nowMillis)));
-        var _ = pools.apply(new ReleaseNumber(requester, NumberSpace.VNI, network.vni(), nowMillis));
         byId.remove(id);
         idsByName.remove(lowerCase(network.name()));
+        retired.put(id, network);
         return Outcome.DONE;
+    }
+
+    /** Releases the addresses, subnets and VNI of a retired network. */
+    void release(NetworkEntry network, boolean isExtended, long nowMillis) {
+        allocations
+                .getOrDefault(network.id(), Collections.emptySortedMap())
+                .values()
+                .forEach(allocation -> release(network, allocation, nowMillis));
+        allocations.remove(network.id());
+        var requester = new Requester(network.id());
+        for (AddressPlan plan : network.subnets()) {
+            var _ = pools.apply(new ReleaseSubnet(requester, plan.subnet(), nowMillis));
+            if (isExtended) { // The pools refuse the release by the one that does not hold the subnet.
+                var _ = pools.apply(new ReleaseSubnet(claimant(plan), plan.subnet(), nowMillis));
+            }
+        }
+        var _ = pools.apply(new ReleaseNumber(requester, NumberSpace.VNI, network.vni(), nowMillis));
+        retired.remove(network.id());
     }
 
     // ------------------------------------------------------------------ addresses
@@ -255,7 +301,7 @@ final class Networks {
     }
 
     Outcome detach(String id, String node, String endpoint, long nowMillis) {
-        NetworkEntry network = byId.get(id);
+        NetworkEntry network = byId.containsKey(id) ? byId.get(id) : retired.get(id);
         Allocation allocation = network == null
                 ? null
                 : allocations.getOrDefault(id, new TreeMap<>()).remove(new EndpointKey(node, endpoint));
@@ -340,5 +386,13 @@ final class Networks {
                     one -> allocated.put(new EndpointKey(one.string(), one.string()), Allocation.read(one)) == null);
         });
         return networks;
+    }
+
+    void writeExtension(ByteWriter out) {
+        out.list(retired.values(), (each, network) -> network.write(each));
+    }
+
+    void readExtension(ByteReader in) {
+        in.list(NetworkEntry::read).forEach(network -> retired.put(network.id(), network));
     }
 }

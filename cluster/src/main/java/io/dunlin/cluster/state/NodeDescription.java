@@ -14,8 +14,10 @@ import java.util.TreeMap;
  * @param os the operating system as Docker names it, such as {@code linux}
  * @param architecture the processor architecture as Docker names it, such as {@code x86_64}
  * @param engineLabels the labels of the node's container engine
+ * @param version the node's version of Dunlin
  */
-public record NodeDescription(String hostname, String os, String architecture, SortedMap<String, String> engineLabels) {
+public record NodeDescription(
+        String hostname, String os, String architecture, SortedMap<String, String> engineLabels, String version) {
     public static final NodeDescription NONE = new NodeDescription("", "", "", new TreeMap<>());
 
     private static final int MAX_TEXT_LENGTH = 255;
@@ -23,6 +25,14 @@ public record NodeDescription(String hostname, String os, String architecture, S
 
     public NodeDescription {
         engineLabels = Collections.unmodifiableSortedMap(new TreeMap<>(engineLabels));
+    }
+
+    public NodeDescription(String hostname, String os, String architecture, SortedMap<String, String> engineLabels) {
+        this(hostname, os, architecture, engineLabels, "");
+    }
+
+    public NodeDescription version(String other) {
+        return new NodeDescription(hostname, os, architecture, engineLabels, other);
     }
 
     /**
@@ -35,7 +45,8 @@ public record NodeDescription(String hostname, String os, String architecture, S
                 .filter(label -> isValid(label.getKey()) && isValid(label.getValue()))
                 .limit(MAX_LABELS)
                 .forEach(label -> labels.put(label.getKey(), label.getValue()));
-        return new NodeDescription(validOrEmpty(hostname), validOrEmpty(os), validOrEmpty(architecture), labels);
+        return new NodeDescription(
+                validOrEmpty(hostname), validOrEmpty(os), validOrEmpty(architecture), labels, validOrEmpty(version));
     }
 
     private static String validOrEmpty(String text) {
@@ -47,10 +58,14 @@ public record NodeDescription(String hostname, String os, String architecture, S
     }
 
     void write(ByteWriter out) {
-        out.string(hostname).string(os).string(architecture).stringMap(engineLabels);
+        out.string(hostname)
+                .string(os)
+                .string(architecture)
+                .stringMap(engineLabels)
+                .string(version);
     }
 
     static NodeDescription read(ByteReader in) {
-        return new NodeDescription(in.string(), in.string(), in.string(), in.stringMap());
+        return new NodeDescription(in.string(), in.string(), in.string(), in.stringMap(), in.string());
     }
 }

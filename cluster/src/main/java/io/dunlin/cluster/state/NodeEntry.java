@@ -56,6 +56,17 @@ public record NodeEntry(
         return new NodeEntry(id, name, role, raftId, other, level, otherLabels, sinceMillis);
     }
 
+    /** Returns the name of the endpoint through which the node forwards published ports, which is one DNS label. */
+    String ingressEndpoint() {
+        String full = ClusterState.INGRESS_PREFIX + name;
+        return full.substring(0, Math.min(full.length(), MAX_NAME_LENGTH));
+    }
+
+    /** Returns whether the node has the same role, availability and labels as another entry. */
+    boolean hasSettingsOf(NodeEntry other) {
+        return role == other.role && availability == other.availability && labels.equals(other.labels);
+    }
+
     /** Returns the name and the ID, for use in messages. */
     String describe() {
         return "\"" + name + "\" (" + id + ")";

@@ -89,8 +89,15 @@ public final class Secrets {
                     SecretEntry.describe(secret.name()) + " already exists, and " + kind
                             + " are immutable: choose another name");
         }
+        return store(secret, nowMillis);
+    }
+
+    /** Stores a new or changed secret if it fits. */
+    Outcome store(SecretEntry secret, long nowMillis) {
+        String kind = secret.isConfig() ? "configs" : "secrets";
         long used = byName.values().stream()
-                .filter(each -> each.isConfig() == secret.isConfig())
+                .filter(each ->
+                        each.isConfig() == secret.isConfig() && !each.name().equals(secret.name()))
                 .mapToLong(SecretEntry::length)
                 .sum();
         if (used + secret.length() > MAX_TOTAL_LENGTH) {

@@ -46,12 +46,21 @@ public record ServiceEntry(
     /** The prefix of the settings keys that need {@link ClusterState#EXTENDED_LEVEL}. */
     public static final String EXTENDED_PREFIX = "tasks.v7.";
 
-    /** The settings key that marks a job. It is the only task setting that nodes receive with the service. */
+    /** The settings key that marks a job. Unlike most task settings, nodes receive it with the service. */
     public static final String JOB = EXTENDED_PREFIX + "job";
+
+    /**
+     * The settings key for the name of the secret that holds the service's registry credentials. They are no part of the
+     * task specification, so that changing them replaces no task. Nodes receive this setting with the service.
+     */
+    public static final String CREDENTIALS = EXTENDED_PREFIX + "credentials";
+
+    /** The settings key for the registry credentials that belong to the previous task specification. */
+    public static final String PREVIOUS_CREDENTIALS = "before.credentials";
 
     private static final String CONTAINERS = "image";
 
-    /** The key prefixes of the settings that describe tasks. */
+    /** The key prefixes of the settings that only managers need. */
     private static final List<String> TASK_KEY_PREFIXES = List.of(RUN, "tasks.", "renewal.", "before.");
 
     /**
@@ -105,6 +114,17 @@ public record ServiceEntry(
 
     public ServiceEntry publish(List<PublishedPort> otherPorts) {
         return new ServiceEntry(id, network, name, hasVip, vips, otherPorts, settings, aliases, others);
+    }
+
+    /** Returns a copy in the given endpoint mode. A change of the mode drops all virtual IPs. */
+    public ServiceEntry hasVip(boolean other) {
+        if (other == hasVip) {
+            return this;
+        }
+        List<Attachment> bare = others.stream()
+                .map(each -> new Attachment(each.network(), each.aliases(), List.of()))
+                .toList();
+        return new ServiceEntry(id, network, name, other, List.of(), ports, settings, aliases, bare);
     }
 
     /** Returns a copy whose settings are replaced by the given ones. */
@@ -178,19 +198,20 @@ public record ServiceEntry(
      * receive them.
      */
     ServiceEntry withoutTasks() {
-        if (!hasTasks()) {
-            return this;
-        }
         var remaining = new TreeMap<>(settings);
-        remaining
+        boolean hasChanged = remaining
                 .keySet()
-                .removeIf(key -> !key.equals(JOB) && TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
-        return settings(remaining);
+                .removeIf(key -> !key.equals(JOB)
+                        && !key.equals(CREDENTIALS)
+                        && TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
+        return hasChanged ? settings(remaining) : this;
     }
 
     /** Returns the names of the secrets that these settings pass to tasks. */
     static List<String> secrets(Map<String, String> settings) {
-        return EncodedTaskSpec.secretsOf(settings.getOrDefault(RUN, ""));
+        var names = new ArrayList<>(EncodedTaskSpec.secretsOf(settings.getOrDefault(RUN, "")));
+        Optional.ofNullable(settings.get(CREDENTIALS)).ifPresent(names::add);
+        return names;
     }
 
     /** Returns the lowest state format level that supports these settings. */
@@ -206,6 +227,10 @@ public record ServiceEntry(
     ServiceEntry withoutRollback() {
         var remaining = new TreeMap<>(settings);
         remaining.remove(PREVIOUS_RUN);
+        remaining.remove(PREVIOUS_CREDENTIALS);
+        if (ServiceVersions.hasChangedRun(settings)) {
+            ServiceVersions.forget(remaining);
+        }
         return settings(remaining);
     }
 

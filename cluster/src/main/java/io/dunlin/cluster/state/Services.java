@@ -12,8 +12,10 @@ import io.dunlin.ipam.IpamState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,6 +38,11 @@ final class Services {
      */
     private final SortedMap<String, String> previousNetworks = new TreeMap<>();
 
+    /** The services as nodes see them. Every change to any view needs them all, so they are derived only once. */
+    private final Map<String, Stripped> stripped = new HashMap<>();
+
+    private record Stripped(ServiceEntry source, ServiceEntry forNodes) {}
+
     Services(IpamState pools, Networks networks) {
         this.networks = networks;
         this.attacher = new ServiceNetworks(pools, networks);
@@ -47,6 +54,24 @@ final class Services {
 
     Optional<ServiceEntry> find(String id) {
         return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Returns a stored service {@linkplain ServiceEntry#withoutTasks without its task settings}. */
+    @SuppressWarnings("ReferenceEquality") // Entries are immutable, and comparing them costs as much as deriving one.
+    ServiceEntry forNodes(ServiceEntry service) {
+        Stripped cached = stripped.get(service.id());
+        if (cached == null || cached.source() != service) {
+            cached = new Stripped(service, service.withoutTasks());
+            stripped.put(service.id(), cached);
+        }
+        return cached.forNodes();
+    }
+
+    String previousNetwork(ServiceEntry service) {
+        return ServiceVersions.hasChangedRun(service.settings())
+                        && resolve(service, service.previousRun()) instanceof Attached(List<Attachment> listed)
+                ? listed.getFirst().network()
+                : service.network();
     }
 
     /** Returns the first service in a network, if any. A network that still has services cannot be removed. */
@@ -120,11 +145,17 @@ final class Services {
         if (stale.isPresent()) {
             return stale.get();
         }
-        ServiceEntry requested = before.publish(command.ports()).settings(command.settings());
+        ServiceEntry requested = command.applyTo(before);
         Outcome outcome = switch (resolve(before, requested.run())) {
             case Refused(Outcome rejection) -> rejection;
-            case Attached(List<Attachment> wanted) -> store(requested, wanted, before.attachments(), nowMillis);
+            case Attached(List<Attachment> wanted) ->
+                command.switchesMode()
+                        ? store(requested, union(wanted, requested.attachments()), List.of(), nowMillis)
+                        : store(requested, wanted, before.attachments(), nowMillis);
         };
+        if (outcome instanceof Outcome.Done && command.switchesMode()) {
+            before.attachments().forEach(attachment -> attacher.release(before, attachment, nowMillis));
+        }
         if (outcome instanceof Outcome.Done && !requested.run().equals(before.run())) {
             boolean hasMoved = !find(before.id()).orElseThrow().network().equals(before.network());
             previousNetworks.compute(before.id(), (_, _) -> hasMoved ? before.network() : null);
@@ -205,6 +236,7 @@ final class Services {
             return notFound(id);
         }
         previousNetworks.remove(id);
+        stripped.remove(id);
         service.attachments().forEach(attachment -> attacher.release(service, attachment, nowMillis));
         return Outcome.DONE;
     }

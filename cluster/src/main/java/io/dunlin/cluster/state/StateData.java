@@ -14,7 +14,7 @@ import java.util.List;
  * Transitions} changes them. Not thread-safe.
  *
  * <p>The fields that {@link ClusterState#EXTENDED_LEVEL} adds to services, tasks, capacities and secrets follow the
- * encoding of level 6, in the same order as the entries that they belong to.
+ * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last.
  */
 final class StateData {
     String swarm = "";
@@ -30,6 +30,7 @@ final class StateData {
     Services services;
     Tasks tasks = new Tasks();
     Secrets secrets = new Secrets();
+    final Revisions revisions = new Revisions(this);
     long changes;
 
     StateData(IpamState pools) {
@@ -97,6 +98,8 @@ final class StateData {
             services.writeExtension(out);
             tasks.writeExtension(out);
             secrets.writeExtension(out);
+            networks.writeExtension(out);
+            revisions.write(out);
         }
         return out.toBytes();
     }
@@ -124,6 +127,8 @@ final class StateData {
             state.services.readExtension(in);
             state.tasks.readExtension(in);
             state.secrets.readExtension(in);
+            state.networks.readExtension(in);
+            state.revisions.read(in);
         }
         in.requireEnd();
         state.level = level;

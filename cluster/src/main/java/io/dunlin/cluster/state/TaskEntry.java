@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -21,6 +22,8 @@ import java.util.List;
  *     {@link ClusterState#EXTENDED_LEVEL}, so use {@link ClusterState#networksOf}
  * @param hasStarted whether the task may have run, because its node acknowledged it while it was wanted or reported it
  *     as running. It is always false below {@link ClusterState#EXTENDED_LEVEL}
+ * @param createdMillis when the task was assigned, in milliseconds since the epoch. It is 0 below {@link
+ *     ClusterState#EXTENDED_LEVEL}
  */
 public record TaskEntry(
         String id,
@@ -36,7 +39,8 @@ public record TaskEntry(
         int attempts,
         List<String> networks,
         TaskResult result,
-        boolean hasStarted) {
+        boolean hasStarted,
+        long createdMillis) {
     private static final int SHORT_ID_LENGTH = 6;
 
     public TaskEntry {
@@ -68,7 +72,8 @@ public record TaskEntry(
                 0,
                 List.of(),
                 TaskResult.NONE,
-                false);
+                false,
+                0);
     }
 
     /** Returns a newly assigned task, which its node has not acknowledged yet. */
@@ -100,7 +105,8 @@ public record TaskEntry(
                 used,
                 ids,
                 otherResult,
-                hasStarted);
+                hasStarted,
+                createdMillis);
     }
 
     private TaskEntry status(boolean wanted, TaskPhase other, String message, long millis) {
@@ -118,17 +124,26 @@ public record TaskEntry(
                 attempts,
                 networks,
                 result,
-                hasStarted);
+                hasStarted,
+                createdMillis);
     }
 
     /** Returns a planned task as it enters the cluster state. */
     TaskEntry assigned(List<String> ids, long nowMillis) {
         return status(isWanted, TaskPhase.ASSIGNED, "", nowMillis)
                 .extension(TaskDetails.NONE, attempts, ids, TaskResult.NONE)
-                .started(false);
+                .origin(false, 0);
     }
 
     TaskEntry started(boolean started) {
+        return origin(started, createdMillis);
+    }
+
+    TaskEntry created(long millis) {
+        return origin(hasStarted, millis);
+    }
+
+    private TaskEntry origin(boolean started, long created) {
         return new TaskEntry(
                 id,
                 service,
@@ -143,7 +158,8 @@ public record TaskEntry(
                 attempts,
                 networks,
                 result,
-                started);
+                started,
+                created);
     }
 
     TaskEntry markedForShutdown() {
@@ -204,6 +220,13 @@ public record TaskEntry(
         return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
     }
 
+    /** Returns whether an endpoint is the task's: it has the task's name or an address that the node has reported. */
+    public boolean owns(ClusterState.Attached endpoint) {
+        return endpoint.node().equals(node)
+                && (endpoint.endpoint().endsWith("." + shortId())
+                        || !Collections.disjoint(endpoint.addresses(), details.addresses()));
+    }
+
     /** Returns the names of the secrets that the task uses. */
     public List<String> secrets() {
         return EncodedTaskSpec.secretsOf(run);
@@ -240,11 +263,15 @@ public record TaskEntry(
 
     void writeExtension(ByteWriter out) {
         details.write(out);
-        out.int32(attempts).list(networks, ByteWriter::string).constant(result).bool(hasStarted);
+        out.int32(attempts)
+                .list(networks, ByteWriter::string)
+                .constant(result)
+                .bool(hasStarted)
+                .int64(createdMillis);
     }
 
     TaskEntry readExtension(ByteReader in) {
         return extension(TaskDetails.read(in), in.int32(), in.list(ByteReader::string), in.constant(TaskResult.class))
-                .started(in.bool());
+                .origin(in.bool(), in.int64());
     }
 }

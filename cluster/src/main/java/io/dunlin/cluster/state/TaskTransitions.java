@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>The task moves to the {@link TaskHistory}, unless its service has been removed.
  *   <li>Its service is detached from the networks that only this task still used.
- *   <li>Registry credentials that nothing refers to any more are removed.
+ *   <li>The removed networks that only this task still used are released.
  * </ol>
  */
 final class TaskTransitions {
@@ -29,7 +29,9 @@ final class TaskTransitions {
     /** Completes the tasks that were created below the extended level. */
     void onExtendedLevel() {
         for (TaskEntry task : List.copyOf(data.tasks.all())) {
-            data.tasks.put(task.networks(data.networksOf(task)).started(task.phase() != TaskPhase.ASSIGNED));
+            data.tasks.put(task.networks(data.networksOf(task))
+                    .started(task.phase() != TaskPhase.ASSIGNED)
+                    .created(task.sinceMillis()));
         }
     }
 
@@ -65,7 +67,8 @@ final class TaskTransitions {
                     && data.nodes.find(task.node()).isPresent()) {
                 Optional<List<String>> networks =
                         data.isExtended() ? data.services.attach(task, data.nowMillis) : Optional.of(List.of());
-                networks.ifPresent(all -> data.tasks.put(task.assigned(all, data.nowMillis)));
+                networks.ifPresent(all -> data.tasks.put(
+                        task.assigned(all, data.nowMillis).created(data.isExtended() ? data.nowMillis : 0)));
             }
         }
         plan.stopped()
@@ -110,15 +113,14 @@ final class TaskTransitions {
 
     private void end(List<TaskEntry> ended) {
         for (TaskEntry task : ended) {
-            boolean hasCredentials = task.secrets().stream().anyMatch(SecretEntry::isRegistryName);
             data.tasks.remove(task.id());
             if (data.isExtended() && data.services.find(task.service()).isPresent()) {
                 var _ = data.tasks.history().add(task);
                 data.services.detachUnused(task.service(), data.tasks.all(), data.nowMillis);
             }
-            if (data.isExtended() && hasCredentials) {
-                removeUnusedCredentials(Set.copyOf(task.secrets()));
-            }
+        }
+        if (!ended.isEmpty()) {
+            NetworkTransitions.releaseUnused(data);
         }
     }
 
@@ -144,16 +146,21 @@ final class TaskTransitions {
 
     private Outcome changeService(String id, Supplier<Outcome> change) {
         Set<String> before = new HashSet<>();
-        data.services.find(id).ifPresent(service -> addSecrets(service, before));
+        Optional<ServiceEntry> old = data.services.find(id);
+        old.ifPresent(service -> addCredentials(service, before));
         Outcome outcome = change.get();
         if (outcome instanceof Outcome.Done && data.isExtended()) {
             removeUnusedCredentials(before);
+            if (old.flatMap(one -> data.services.find(id).filter(now -> ServiceVersions.haveSameDefinition(one, now)))
+                    .isEmpty()) {
+                data.revisions.onServiceChanged(id);
+            }
         }
         return outcome;
     }
 
     /**
-     * Removes the registry credentials that no service, rollback specification or task refers to.
+     * Removes the registry credentials that no service needs for its current or previous task specification.
      *
      * @param released the names of the secrets that have just lost a reference
      */
@@ -162,17 +169,19 @@ final class TaskTransitions {
         if (candidates.isEmpty()) {
             return;
         }
-        Set<String> ofServices = new HashSet<>();
-        data.services.all().forEach(service -> addSecrets(service, ofServices));
-        candidates.stream()
-                .filter(name -> !ofServices.contains(name))
-                .filter(name -> data.tasks.all().stream()
-                        .noneMatch(task -> task.secrets().contains(name)))
-                .forEach(data.secrets::discard);
+        Set<String> used = new HashSet<>();
+        data.services.all().forEach(service -> addCredentials(service, used));
+        for (String name : candidates) {
+            if (!used.contains(name)) {
+                data.secrets.discard(name);
+                data.revisions.onSecretChanged(name);
+            }
+        }
     }
 
-    private static void addSecrets(ServiceEntry service, Set<String> names) {
-        names.addAll(EncodedTaskSpec.secretsOf(service.run()));
-        names.addAll(EncodedTaskSpec.secretsOf(service.previousRun()));
+    private static void addCredentials(ServiceEntry service, Set<String> names) {
+        for (String key : List.of(ServiceEntry.CREDENTIALS, ServiceEntry.PREVIOUS_CREDENTIALS)) {
+            Optional.ofNullable(service.settings().get(key)).ifPresent(names::add);
+        }
     }
 }

@@ -30,13 +30,17 @@ import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
+import io.dunlin.cluster.state.Command.UpdateNode;
+import io.dunlin.cluster.state.Command.UpdateSecret;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import io.dunlin.ipam.UsageListener;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The transition function of the {@link ClusterState}. It authorizes and deduplicates each request, and dispatches the
@@ -46,10 +50,12 @@ import java.util.Optional;
 final class Transitions {
     private final StateData data;
     private final TaskTransitions tasks;
+    private final NetworkTransitions networks;
 
     Transitions(StateData data) {
         this.data = data;
         this.tasks = new TaskTransitions(data);
+        this.networks = new NetworkTransitions(data);
     }
 
     Outcome apply(Request request) {
@@ -73,8 +79,12 @@ final class Transitions {
             return known.get();
         }
         data.nowMillis = Math.max(data.nowMillis, request.nowMillis());
+        List<String> roots = List.copyOf(data.trust.roots());
         Outcome outcome = apply(request.command().atLevel(data.level));
         completeRotation();
+        if (!roots.equals(data.trust.roots())) {
+            data.revisions.onSwarmChanged();
+        }
         data.changes++;
         if (data.nodes.find(request.sender()).isPresent()) {
             data.outcomes.put(request, outcome);
@@ -91,23 +101,21 @@ final class Transitions {
         return switch (command) {
             case InitSwarm found -> init(found);
             case AddNode add -> add(add);
-            case SetRole(var node, var role) ->
-                role == Role.MANAGER
-                                && data.nodes.find(node).filter(this::isTooOld).isPresent()
-                        ? tooOld(data.nodes.find(node).orElseThrow())
-                        : data.nodes.setRole(node, role);
+            case SetRole(var node, var role) -> changeNode(node, () -> setRole(node, role));
             case SetNode(var node, var availability, var labels) ->
-                data.nodes.change(node, before -> before.settings(availability, labels));
+                changeNode(node, () -> data.nodes.change(node, before -> before.settings(availability, labels)));
+            case UpdateNode update -> changeNode(update.node(), () -> update(update));
             case SetLevel(var node, int newest) -> data.nodes.change(node, before -> before.level(newest));
             case RemoveNode remove -> remove(remove);
             case RotateToken(var role) -> {
                 data.trust.rotateToken(role);
+                data.revisions.onSwarmChanged();
                 yield Outcome.DONE;
             }
             case AddRoot(var root) -> data.trust.add(root);
             case RemoveRoot(var root) -> data.trust.remove(root);
-            case CreateNetwork(var network) -> create(network);
-            case RemoveNetwork remove -> remove(remove);
+            case CreateNetwork(var network) -> networks.create(network);
+            case RemoveNetwork remove -> networks.remove(remove);
             case Attach attach ->
                 data.nodes.find(attach.node()).isEmpty()
                         ? Nodes.notFound(attach.node())
@@ -115,7 +123,11 @@ final class Transitions {
             case Detach(var network, var node, var endpoint) ->
                 data.networks.detach(network, node, endpoint, data.nowMillis);
             case CreateService(var service) ->
-                data.secrets.missing(service.settings()).orElseGet(() -> data.services.create(service, data.nowMillis));
+                ifDone(
+                        data.secrets
+                                .missing(service.settings())
+                                .orElseGet(() -> data.services.create(service, data.nowMillis)),
+                        () -> data.revisions.onServiceChanged(service.id()));
             case UpdateService update -> tasks.updateService(update);
             case RemoveService(var service) -> tasks.removeService(service);
             case ScheduleKeys(long dueMillis) -> {
@@ -144,6 +156,7 @@ final class Transitions {
             }
             case SetCertificateValidity(long seconds) -> {
                 data.trust.setValidity(seconds);
+                data.revisions.onSwarmChanged();
                 yield Outcome.DONE;
             }
             case ReportCapacity(var node, var capacity) -> {
@@ -153,9 +166,75 @@ final class Transitions {
             case PlanTasks plan -> tasks.plan(plan);
             case ReportTasks report -> tasks.report(report);
             case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.wrappingRoots());
-            case CreateSecret(var secret) -> data.secrets.create(secret, data.nowMillis);
-            case RemoveSecret(var name) -> data.secrets.remove(name, data.services, data.tasks);
+            case CreateSecret(var secret) ->
+                ifDone(
+                        data.secrets.create(secret, data.nowMillis),
+                        () -> data.revisions.onSecretChanged(secret.name()));
+            case UpdateSecret update -> update(update);
+            case RemoveSecret(var name) ->
+                ifDone(
+                        data.secrets.remove(name, data.services, data.tasks),
+                        () -> data.revisions.onSecretChanged(name));
         };
+    }
+
+    private static Outcome ifDone(Outcome outcome, Runnable consequence) {
+        if (outcome instanceof Outcome.Done) {
+            consequence.run();
+        }
+        return outcome;
+    }
+
+    private Outcome changeNode(String id, Supplier<Outcome> change) {
+        Optional<NodeEntry> before = data.nodes.find(id);
+        Outcome outcome = change.get();
+        if (before.isPresent()
+                && data.nodes.find(id).filter(before.get()::hasSettingsOf).isEmpty()) {
+            data.revisions.onNodeChanged(id);
+        }
+        return outcome;
+    }
+
+    private Outcome setRole(String id, Role role) {
+        return data.nodes
+                .find(id)
+                .filter(node -> role == Role.MANAGER && isTooOld(node))
+                .map(this::tooOld)
+                .orElseGet(() -> data.nodes.setRole(id, role));
+    }
+
+    private Outcome update(UpdateNode update) {
+        Optional<NodeEntry> node = data.nodes.find(update.node());
+        if (node.isPresent() && data.revisions.of(node.get()).index() != update.expected()) {
+            return changed("node " + node.get().name());
+        }
+        Outcome outcome = setRole(update.node(), update.role());
+        return outcome instanceof Outcome.Done
+                ? data.nodes.change(update.node(), before -> before.settings(update.availability(), update.labels()))
+                : outcome;
+    }
+
+    private Outcome update(UpdateSecret update) {
+        SecretEntry secret = data.secrets.all().stream()
+                .filter(each -> each.id().equals(update.id()))
+                .findFirst()
+                .orElse(null);
+        if (secret == null) {
+            return Outcome.rejected(Reason.NOT_FOUND, "secret or config " + update.id() + " not found");
+        }
+        if (data.revisions.of(secret).index() != update.expected()) {
+            return changed(SecretEntry.describe(secret.name()));
+        }
+        return secret.labels().equals(update.labels())
+                ? Outcome.DONE
+                : ifDone(
+                        data.secrets.store(secret.labels(update.labels()), data.nowMillis),
+                        () -> data.revisions.onSecretChanged(secret.name()));
+    }
+
+    private static Outcome changed(String object) {
+        return Outcome.rejected(
+                Reason.STALE, "update out of sequence: " + object + " has been changed: read it and try again");
     }
 
     /**
@@ -208,7 +287,11 @@ final class Transitions {
     }
 
     void takeOver(String manager) {
+        List<String> before = data.managerIds();
         data.nodes.takeOver(manager);
+        data.nodes.all().stream()
+                .filter(node -> before.contains(node.id()) != (node.role() == Role.MANAGER))
+                .forEach(node -> data.revisions.onNodeChanged(node.id()));
         data.networks.skipLostAllocations(manager);
         completeRotation();
     }
@@ -249,7 +332,9 @@ final class Transitions {
                             + " runs a version that does not support the custom gateway of network "
                             + unsupported.get().name() + ": upgrade it first");
         }
-        Outcome outcome = data.nodes.add(add);
+        Outcome outcome = ifDone(
+                data.nodes.add(add),
+                () -> data.revisions.onNodeChanged(add.node().id()));
         if (outcome instanceof Outcome.Done && !add.replaced().isEmpty()) {
             releaseNode(add.replaced(), Optional.of(add.node().id()));
         }
@@ -269,34 +354,9 @@ final class Transitions {
         data.trust.removeNode(node);
         data.outcomes.removeNode(node);
         tasks.removeNode(node);
+        data.revisions.onNodeChanged(node);
         // Rotate the data-path keys immediately, because the removed node knows the current keys.
         data.keysDueMillis = data.nowMillis;
-    }
-
-    private Outcome create(NetworkEntry network) {
-        String older = data.nodes.olderThan(ClusterState.EXTENDED_LEVEL, _ -> network.hasCustomGateway());
-        return older.isEmpty()
-                ? data.networks.create(network, data.nowMillis)
-                : Outcome.rejected(
-                        Reason.TOO_NEW,
-                        "network " + network.name() + " has a custom gateway, which not all nodes support: upgrade "
-                                + older);
-    }
-
-    private Outcome remove(RemoveNetwork remove) {
-        Optional<ServiceEntry> user = data.services.firstIn(remove.network());
-        if (user.isPresent()) {
-            String name =
-                    data.networks.find(remove.network()).map(NetworkEntry::name).orElse(remove.network());
-            return Outcome.rejected(
-                    Reason.IN_USE,
-                    "network " + name + " is in use by service " + user.get().name());
-        }
-        Outcome outcome = data.networks.remove(remove.network(), remove.isForced(), data.nowMillis);
-        if (outcome instanceof Outcome.Done && data.isExtended()) {
-            data.services.onNetworkRemoved();
-        }
-        return outcome;
     }
 
     private Outcome raise(int higher) {
@@ -311,6 +371,7 @@ final class Transitions {
         data.level = Math.max(data.level, higher);
         if (data.isExtended() && !wasExtended) {
             tasks.onExtendedLevel();
+            data.revisions.onExtendedLevel();
         }
         return Outcome.DONE;
     }

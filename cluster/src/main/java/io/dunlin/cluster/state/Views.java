@@ -26,6 +26,8 @@ import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
+import io.dunlin.cluster.state.Command.UpdateNode;
+import io.dunlin.cluster.state.Command.UpdateSecret;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.ServiceEntry.Attachment;
 import java.util.Collection;
@@ -57,10 +59,14 @@ public final class Views {
             state.service(task.service()).ifPresent(service -> ofTasks.add(service.network()));
             ofTasks.addAll(state.networksOf(task));
         }
-        List<NetworkEntry> networks = state.networks().stream()
-                .filter(network -> published.contains(network.id())
-                        || ofTasks.contains(network.id())
-                        || state.nodesIn(network.id()).contains(node))
+        List<NetworkEntry> retired = retiredOn(state, node);
+        List<NetworkEntry> networks = Stream.concat(
+                        state.networks().stream()
+                                .filter(network -> published.contains(network.id())
+                                        || ofTasks.contains(network.id())
+                                        || state.nodesIn(network.id()).contains(node))
+                                .filter(network -> retired.stream().noneMatch(network::hasNameOf)),
+                        retired.stream())
                 .toList();
         Set<String> visible = networks.stream().map(NetworkEntry::id).collect(Collectors.toSet());
         boolean isExtended = supports(state, node, ClusterState.EXTENDED_LEVEL);
@@ -82,10 +88,10 @@ public final class Views {
                         .flatMap(network -> state.endpoints(network.id(), node).stream())
                         .toList(),
                 state.services().stream()
+                        .map(state.serviceTable()::forNodes)
                         .flatMap(service -> isExtended
                                 ? restricted(service, visible).stream()
                                 : perNetwork(state, service, visible, tasks))
-                        .map(ServiceEntry::withoutTasks)
                         .toList(),
                 supports(state, node, ClusterState.TASKS_LEVEL)
                         ? Optional.of(tasks.stream()
@@ -97,6 +103,14 @@ public final class Views {
                         .filter(task -> isExtended && task.node().equals(node))
                         .map(TaskEntry::id)
                         .toList());
+    }
+
+    /** Returns the removed networks that a node still has tasks in. */
+    public static List<NetworkEntry> retiredOn(ClusterState state, String node) {
+        return state.retiredNetworks().stream()
+                .filter(network -> state.tasksOn(node).stream()
+                        .anyMatch(task -> task.networks().contains(network.id())))
+                .toList();
     }
 
     private static boolean supports(ClusterState state, String node, int level) {
@@ -156,8 +170,14 @@ public final class Views {
      */
     public static Predicate<String> affected(ClusterState state, Command command) {
         return switch (command) {
-            case InitSwarm _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ ->
-                _ -> true;
+            case InitSwarm _,
+                    SetRole _,
+                    UpdateNode _,
+                    RemoveNode _,
+                    AddRoot _,
+                    RemoveRoot _,
+                    ReplaceRoot _,
+                    ScheduleKeys _ -> _ -> true;
             case Certified(var node) -> {
                 // When the last node switches to the new root CA, the old root CA is removed, which changes every
                 // node's view.
@@ -169,10 +189,15 @@ public final class Views {
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
             case SetNode _, RotateToken _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
-            case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> _ -> false;
+            case SealSecretsKey _, CreateSecret _, UpdateSecret _, RemoveSecret _ -> _ -> false;
             case PlanTasks plan -> ofPlan(state, plan);
             case ReportTasks report -> ofReport(state, report);
-            case RemoveNetwork(var network, boolean _) -> among(state.nodesIn(network));
+            case RemoveNetwork(var network, boolean _) ->
+                among(state.nodesIn(network))
+                        .or(among(state.tasks().stream()
+                                .filter(task -> task.networks().contains(network))
+                                .map(TaskEntry::node)
+                                .toList()));
             case Attach attach -> attach.node()::equals;
             case Detach detach -> detach.node()::equals;
             case CreateService(var service) ->
@@ -211,7 +236,7 @@ public final class Views {
     }
 
     private static boolean isVisibleChange(ServiceEntry before, UpdateService update) {
-        ServiceEntry after = before.publish(update.ports()).settings(update.settings());
+        ServiceEntry after = update.applyTo(before);
         return !after.run().equals(before.run()) || !after.withoutTasks().equals(before.withoutTasks());
     }
 

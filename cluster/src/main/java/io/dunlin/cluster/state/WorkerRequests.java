@@ -33,9 +33,6 @@ public final class WorkerRequests {
      */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
-    /** The maximum length of an ingress endpoint's name, which the node truncates to one DNS label. */
-    private static final int MAX_INGRESS_NAME = 63;
-
     private WorkerRequests() {}
 
     /**
@@ -113,9 +110,9 @@ public final class WorkerRequests {
      * ports, only nodes that have a task in the network need an ingress endpoint.
      */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
-        String name = ClusterState.INGRESS_PREFIX
-                + state.node(attach.node()).map(NodeEntry::name).orElse("");
-        if (!attach.endpoint().equals(name.substring(0, Math.min(name.length(), MAX_INGRESS_NAME)))) {
+        if (state.node(attach.node())
+                .filter(node -> node.ingressEndpoint().equals(attach.endpoint()))
+                .isEmpty()) {
             return false;
         }
         boolean hasTaskThere = state.tasksOn(attach.node()).stream()

@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import static io.dunlin.cluster.state.ExtendedSwarm.createService;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
@@ -22,6 +23,13 @@ class ConfigsAndCredentialsTest {
 
     private static String using(String... names) {
         return new EncodedTaskSpec(List.of(names), "{}").text();
+    }
+
+    private Command update(String run, String credentials) {
+        var settings = new TreeMap<>(
+                ServiceTasks.of("image", run, 1).applyTo(swarm.service("s").settings(), 0));
+        settings.put(ServiceEntry.CREDENTIALS, credentials);
+        return new Command.UpdateService("s", List.of(), settings);
     }
 
     private List<String> stored() {
@@ -50,16 +58,18 @@ class ConfigsAndCredentialsTest {
     }
 
     @Test
-    void credentialsAreKeptWhileAServiceARollbackOrATaskNeedsThem() {
+    void credentialsAreKeptWhileAServiceOrARollbackNeedsThem() {
         swarm.commit(secret("registry:1", 1));
         swarm.commit(secret("registry:2", 1));
-        swarm.commit(createService("s", "web", "a", using("registry:1")));
-        swarm.start("t", "s", 1, "w1");
-        swarm.commit(swarm.update("s", using("registry:2")));
-        swarm.commit(swarm.update("s", using()));
+        swarm.commit(createService("s", "web", "a", "first"));
+        swarm.commit(update("first", "registry:1"));
+        swarm.commit(update("second", "registry:2"));
         assertThat(stored()).containsExactly("registry:1", "registry:2");
-        swarm.end("t");
+
+        swarm.commit(update("third", "registry:2"));
         assertThat(stored()).containsExactly("registry:2");
+        swarm.assertRejected(update("third", "registry:1"), Reason.NOT_FOUND, "pass the credentials again");
+
         swarm.commit(new RemoveService("s"));
         assertThat(stored()).isEmpty();
     }

@@ -46,7 +46,7 @@ class ExtendedLevelTest {
                     List.of(TaskEntry.of("u", "s", 1, "w1", "{}").attempts(4)),
                     List.of(),
                     new TreeMap<>(Map.of("t", "lost")),
-                    List.of(new UpdateService("none", List.of(), new TreeMap<>(), "version"))));
+                    List.of(new UpdateService("none", List.of(), new TreeMap<>(), "version", true))));
 
     private static ExtendedSwarm withTask(int level) {
         var swarm = new ExtendedSwarm(level);

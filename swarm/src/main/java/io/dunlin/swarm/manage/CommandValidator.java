@@ -43,21 +43,21 @@ final class CommandValidator {
         return switch (command) {
             case Command.CreateService create -> service(state, create.service());
             case Command.UpdateService update ->
-                state.service(update.service())
-                        .flatMap(before ->
-                                service(state, before.publish(update.ports()).settings(update.settings())));
+                state.service(update.service()).flatMap(before -> service(state, update.applyTo(before)));
             case Command.CreateNetwork create ->
                 TextRules.labels(Map.of(), create.network().labels());
             case Command.CreateSecret create ->
                 TextRules.labels(Map.of(), create.secret().labels());
-            case Command.SetNode set ->
-                TextRules.labels(
-                        state.node(set.node())
-                                .<Map<String, String>>map(NodeEntry::labels)
-                                .orElse(Map.of()),
-                        set.labels());
+            case Command.UpdateSecret update -> TextRules.labels(Map.of(), update.labels());
+            case Command.SetNode set -> nodeLabels(state, set.node(), set.labels());
+            case Command.UpdateNode update -> nodeLabels(state, update.node(), update.labels());
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<String> nodeLabels(ClusterState state, String node, Map<String, String> labels) {
+        return TextRules.labels(
+                state.node(node).<Map<String, String>>map(NodeEntry::labels).orElse(Map.of()), labels);
     }
 
     private static Optional<String> service(ClusterState state, ServiceEntry service) {

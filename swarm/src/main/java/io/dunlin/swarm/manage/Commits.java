@@ -1,6 +1,7 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import java.io.IOException;
@@ -33,10 +34,22 @@ final class Commits {
         return manager.change(command);
     }
 
-    /** Throws an {@link IllegalStateException} with the managers' reason if they rejected a command. */
+    /**
+     * Raises the swarm to the extended format level if all its nodes support it, and returns whether it is at that level.
+     */
+    static boolean tryExtend(ClusterStore manager) throws IOException {
+        if (manager.read(state -> !state.isExtended()
+                && state.nodes().stream().allMatch(node -> node.level() >= ClusterState.EXTENDED_LEVEL))) {
+            // A rejection means that a manager of an earlier version has just joined.
+            var _ = manager.raiseLevel(ClusterState.EXTENDED_LEVEL);
+        }
+        return manager.read(ClusterState::isExtended);
+    }
+
+    /** Throws a {@link io.dunlin.swarm.SwarmException} with the managers' reason if they rejected a command. */
     static void requireAccepted(Outcome outcome) {
         if (outcome instanceof Outcome.Rejected refused) {
-            throw new IllegalStateException(refused.message());
+            throw Rejections.of(refused);
         }
     }
 }

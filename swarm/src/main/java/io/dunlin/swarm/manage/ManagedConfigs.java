@@ -4,51 +4,59 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.StoredConfig;
 import io.dunlin.swarm.TaskConfig;
+import io.dunlin.swarm.manage.ManagedSecrets.Stored;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Lists, creates and removes the configs of a swarm. They are stored as secrets whose names have a prefix. */
+/** Lists, creates, labels and removes the configs of a swarm. They are stored as secrets whose names have a prefix. */
 record ManagedConfigs(ClusterMember member, Host host) {
-    private record ConfigSnapshot(String id, String name, Map<String, String> labels, Instant created)
+    private record ConfigSnapshot(
+            String id, String name, Map<String, String> labels, Instant created, Revision revision)
             implements StoredConfig {}
 
-    private static StoredConfig describe(SecretEntry config) {
+    private static StoredConfig describe(Stored stored) {
+        SecretEntry config = stored.entry();
         return new ConfigSnapshot(
                 config.id(),
                 config.name().substring(SecretEntry.CONFIG_PREFIX.length()),
                 config.labels(),
-                Instant.ofEpochMilli(config.sinceMillis()));
+                Instant.ofEpochMilli(config.sinceMillis()),
+                stored.revision());
     }
 
-    private Stream<SecretEntry> entries() throws IOException {
-        return member.requireManager().read(state -> state.secrets().all()).stream()
-                .filter(SecretEntry::isConfig);
+    private ManagedSecrets secrets() {
+        return new ManagedSecrets(member, host);
     }
 
-    private SecretEntry entry(String config) throws IOException {
-        return entries()
-                .filter(each -> each.name().equals(SecretEntry.CONFIG_PREFIX + config)
-                        || each.id().equals(config))
+    private Stored stored(String config) throws IOException {
+        String name = SecretEntry.CONFIG_PREFIX + config;
+        return secrets()
+                .matching(each -> each.isConfig()
+                        && (each.name().equals(name) || each.id().equals(config)))
+                .stream()
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
+                .orElseThrow(() -> Rejections.notFound(
                         "config " + config + " not found: run \"overlay-node config ls\" to list the configs"));
     }
 
     List<StoredConfig> all() throws IOException {
-        return entries().map(ManagedConfigs::describe).toList();
+        return secrets().matching(SecretEntry::isConfig).stream()
+                .map(ManagedConfigs::describe)
+                .toList();
     }
 
     StoredConfig find(String config) throws IOException {
-        return describe(entry(config));
+        return describe(stored(config));
     }
 
     byte[] content(String config) throws IOException {
-        return member.requireManager().decrypt(entry(config));
+        return member.requireManager().decrypt(stored(config).entry());
     }
 
     StoredConfig create(String name, byte[] content, Map<String, String> labels) throws IOException {
@@ -57,12 +65,18 @@ record ManagedConfigs(ClusterMember member, Host host) {
             throw new IllegalArgumentException(
                     "config " + name + " has " + content.length + " bytes: expected 1 to " + StoredConfig.MAX_BYTES);
         }
-        return describe(new ManagedSecrets(member, host).store(SecretEntry.CONFIG_PREFIX + name, content, labels));
+        return describe(secrets().store(SecretEntry.CONFIG_PREFIX + name, content, labels));
+    }
+
+    StoredConfig update(String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+            throws IOException {
+        return describe(secrets().relabel(stored(config).entry(), expectedIndex, labels, content));
     }
 
     StoredConfig remove(String config) throws IOException {
-        SecretEntry before = entry(config);
-        Commits.commit(member.requireManager(), new Command.RemoveSecret(before.name()));
+        Stored before = stored(config);
+        Commits.commit(
+                member.requireManager(), new Command.RemoveSecret(before.entry().name()));
         return describe(before);
     }
 }

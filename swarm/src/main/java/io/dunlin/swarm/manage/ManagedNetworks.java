@@ -9,6 +9,8 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
@@ -16,6 +18,7 @@ import io.dunlin.ipam.Family;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
@@ -23,7 +26,7 @@ import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,14 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
 
     private static final int MAX_MTU = 65_535;
 
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /** How often a removal is tried while endpoints may be on their way out. */
+    private static final int MAX_REMOVAL_ATTEMPTS = 20;
+
+    /** How often a creation checks for a removed network that has its subnet. Tasks usually stop within 10 seconds. */
+    private static final int MAX_RELEASE_CHECKS = 300;
+
     /** An immutable snapshot of a network. */
     private record NetworkSnapshot(
             String id,
@@ -46,14 +57,15 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             int vni,
             List<Cidr> subnets,
             List<IpAddress> gateways,
-            List<Cidr> ranges,
             boolean isEncrypted,
             boolean isInternal,
             boolean isAttachable,
             boolean isIngress,
             int underlayMtu,
             Map<String, String> labels,
-            List<SwarmNetwork.Attached> attached)
+            List<SwarmNetwork.Attached> attached,
+            List<Cidr> ranges,
+            Revision revision)
             implements SwarmNetwork {}
 
     private record EndpointSnapshot(String node, String endpoint, List<IpAddress> addresses)
@@ -69,34 +81,32 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                             .toList());
         }
         return member.assignments().orElseThrow().view().networks().stream()
-                .map(each -> describe(each, List.of()))
+                .map(each -> describe(each, List.of(), RevisionCheck.UNKNOWN))
                 .toList();
     }
 
-    SwarmNetwork find(String network) throws IOException {
+    SwarmNetwork find(String name) throws IOException {
         Optional<? extends ClusterStore> manager = member.manager();
-        Optional<SwarmNetwork> found;
         if (manager.isPresent()) {
             manager.get().catchUp();
-            found = manager.get().read(state -> state.network(network).map(each -> describe(state, each)));
-        } else {
-            found = fetch(network).map(each -> describe(each, List.of()));
+            return manager.get()
+                    .read(state -> state.network(name).map(each -> describe(state, each)))
+                    .orElseThrow(() -> notFound(name));
         }
-        return found.orElseThrow(() -> new SwarmException(
-                SwarmException.Reason.NOT_FOUND,
-                "network " + network
-                        + " not found: run \"overlay-node network ls\" on a manager to list the networks"));
+        try {
+            return describe(member.network(name), List.of(), RevisionCheck.UNKNOWN);
+        } catch (RejectedException e) {
+            // The managers' reply has no code, and they also reject requests for other reasons.
+            if (String.valueOf(e.getMessage()).contains("network " + name + " not found")) {
+                throw notFound(name);
+            }
+            throw e;
+        }
     }
 
-    private Optional<NetworkEntry> fetch(String network) throws IOException {
-        try {
-            return Optional.of(member.network(network));
-        } catch (RejectedException e) {
-            if (!String.valueOf(e.getMessage()).contains("not found")) {
-                throw e; // The managers reject this node.
-            }
-            return Optional.empty();
-        }
+    private static SwarmException notFound(String name) {
+        return Rejections.notFound(
+                "network " + name + " not found: run \"overlay-node network ls\" on a manager to list the networks");
     }
 
     private static SwarmNetwork describe(ClusterState state, NetworkEntry network) {
@@ -104,7 +114,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 network,
                 state.attached(network.id()).stream()
                         .map(each -> describe(state, each))
-                        .toList());
+                        .toList(),
+                state.revisions().of(network));
     }
 
     private static SwarmNetwork.Attached describe(ClusterState state, ClusterState.Attached each) {
@@ -118,7 +129,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         return new IpAddress(address.high(), address.low());
     }
 
-    private static SwarmNetwork describe(NetworkEntry network, List<SwarmNetwork.Attached> attached) {
+    private static SwarmNetwork describe(
+            NetworkEntry network, List<SwarmNetwork.Attached> attached, Revisions.Entry revision) {
         return new NetworkSnapshot(
                 network.id(),
                 network.name(),
@@ -130,50 +142,33 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .flatMap(plan -> plan.gatewayAddress().stream())
                         .map(ManagedNetworks::ip)
                         .toList(),
-                network.subnets().stream()
-                        .flatMap(plan -> Stream.ofNullable(plan.range()))
-                        .map(range -> Cidr.parse(range.toString()))
-                        .toList(),
                 network.isEncrypted(),
                 network.isInternal(),
                 network.isAttachable(),
                 network.isIngress(),
                 network.mtu(),
                 network.labels(),
-                attached);
-    }
-
-    /** Creates a network that has only an IPv6 subnet so far, with an IPv4 subnet that is free. */
-    private SwarmNetwork createWithIpv4(SwarmNetworkSpec spec) throws IOException {
-        var candidates = new ArrayDeque<>(member.requireManager().read(FreeSubnets::ipv4));
-        if (candidates.isEmpty()) {
-            throw new SwarmException(
-                    SwarmException.Reason.INVALID,
-                    "network " + spec.network().name() + ": the address pools have no free IPv4 subnet: specify one");
-        }
-        while (true) {
-            try {
-                return create(spec.subnet(candidates.remove().toString()));
-            } catch (IllegalStateException e) {
-                if (candidates.isEmpty()) { // Otherwise the subnet may be reserved for a network that is being removed.
-                    throw e;
-                }
-            }
-        }
+                attached,
+                network.subnets().stream()
+                        .flatMap(plan -> Stream.ofNullable(plan.range()))
+                        .map(range -> Cidr.parse(range.toString()))
+                        .toList(),
+                RevisionCheck.describe(revision));
     }
 
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
-        List<Cidr> subnets = spec.network().subnets();
-        if (spec.allocatesIpv4()
-                && subnets.size() == 1
-                && !subnets.getFirst().base().isIpv4()) {
-            return createWithIpv4(spec);
-        }
         ClusterStore manager = member.requireManager();
         NetworkEntry entry = entry(spec);
         checkMtu(entry, manager.read(state -> hasIpv6(state, entry)));
+        for (int check = 0; check < MAX_RELEASE_CHECKS && manager.read(state -> isHeldBack(state, entry)); check++) {
+            host.pause(RETRY_DELAY);
+        }
         Commits.commit(manager, new Command.CreateNetwork(entry));
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
+    }
+
+    private static boolean isHeldBack(ClusterState state, NetworkEntry network) {
+        return state.retiredNetworks().stream().anyMatch(retired -> retired.conflictsWith(network));
     }
 
     /**
@@ -205,11 +200,21 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
 
     private NetworkEntry entry(SwarmNetworkSpec spec) {
         NetworkSpec network = spec.network();
+        List<AddressPlan> plans = plans(network.subnets(), spec.ranges(), spec.gateways());
+        if (plans.contains(NetworkEntry.ANY_IPV4)) {
+            throw new IllegalArgumentException(
+                    "network " + network.name() + ": the subnet 0.0.0.0/0 covers all addresses: choose a smaller one");
+        }
+        if (spec.allocatesIpv4()
+                && !plans.isEmpty()
+                && plans.stream().noneMatch(plan -> plan.subnet().family() == Family.IPV4)) {
+            plans.addFirst(NetworkEntry.ANY_IPV4);
+        }
         return new NetworkEntry(
                 Identifiers.next(host.random()),
                 network.name(),
                 network.vni() == null ? 0 : network.vni().value(),
-                plans(network.subnets(), spec.ranges(), spec.gateways()),
+                plans,
                 network.isEncrypted(),
                 network.isInternal(),
                 spec.isAttachable(),
@@ -265,17 +270,34 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
 
     SwarmNetwork remove(String name, boolean isForced) throws IOException {
         ClusterStore manager = member.requireManager();
-        SwarmNetwork before = manager.read(state -> state.network(name).map(each -> describe(state, each)))
-                .orElseThrow(() -> new IllegalStateException(
-                        "network " + name + " not found: run \"overlay-node network ls\" to list the networks"));
+        SwarmNetwork before = find(name);
         Optional<String> publisher =
                 before.isIngress() ? manager.read(ManagedNetworks::firstPublisher) : Optional.empty();
         if (publisher.isPresent()) {
-            throw new IllegalStateException("ingress network " + before.name() + " is in use by service "
-                    + publisher.get() + ", which publishes ports: remove the service or its published ports first");
+            throw Rejections.inUse("ingress network " + before.name() + " is in use by service " + publisher.get()
+                    + ", which publishes ports: remove the service or its published ports first");
         }
-        Commits.requireAccepted(manager.change(new Command.RemoveNetwork(before.id(), isForced)));
+        var command = new Command.RemoveNetwork(before.id(), isForced);
+        Outcome outcome = manager.change(command);
+        for (int attempt = 1; attempt < MAX_REMOVAL_ATTEMPTS && isInUse(outcome); attempt++) {
+            // The endpoint of a container is not known to be a task's just before it starts and just after it ends.
+            if (attempt > 1 && !manager.read(state -> hasOnlyStoppingTasks(state, before.id()))) {
+                break;
+            }
+            host.pause(RETRY_DELAY);
+            outcome = manager.change(command);
+        }
+        Commits.requireAccepted(outcome);
         return before;
+    }
+
+    private static boolean isInUse(Outcome outcome) {
+        return outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.IN_USE;
+    }
+
+    private static boolean hasOnlyStoppingTasks(ClusterState state, String network) {
+        return state.services().stream().noneMatch(service -> service.isIn(network))
+                && state.tasks().stream().anyMatch(task -> task.networks().contains(network));
     }
 
     /** Returns the name of a service that publishes a port on the ingress routing mesh. */

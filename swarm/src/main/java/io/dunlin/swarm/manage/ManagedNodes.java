@@ -2,31 +2,39 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.Availability;
+import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmRole;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Lists, updates and removes the nodes of a swarm. Membership comes from the cluster state, and liveness from gossip.
  */
-record ManagedNodes(ClusterMember member, OverlayNode node) {
+record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
     /** An immutable snapshot of a node. */
     private record NodeSnapshot(
             String id,
@@ -43,16 +51,32 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
             String hostname,
             String os,
             String architecture,
-            Map<String, String> engineLabels)
+            Map<String, String> engineLabels,
+            Optional<IpAddress> ipAddress,
+            String version,
+            long nanoCpus,
+            long memoryBytes,
+            Revision revision)
             implements SwarmMember {}
 
-    /** A node's names and host description, which depend on more than its own entry in the cluster state. */
-    private record Identity(String name, String hostname, NodeDescription host) {
-        static Identity of(ClusterState state, NodeEntry node) {
+    /** A node's entry, with what only the rest of the cluster state tells about it. */
+    private record Identity(
+            NodeEntry entry,
+            String name,
+            String hostname,
+            NodeDescription host,
+            Resources resources,
+            Revisions.Entry revision) {
+        static Identity of(ClusterState state, NodeEntry known) {
+            NodeEntry node = state.node(known.id()).orElse(known); // The settings must match the revision.
+            NodeCapacity capacity = state.capacities().get(node.id());
             return new Identity(
+                    node,
                     state.nodeNames().displayName(node),
                     state.nodeNames().hostname(node),
-                    state.description(node.id()));
+                    state.description(node.id()),
+                    capacity == null ? Resources.NONE : capacity.resources(),
+                    state.revisions().of(node));
         }
     }
 
@@ -82,11 +106,10 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
         List<NodeEntry> found =
                 exact.isEmpty() ? select(state, node -> node.id().startsWith(desired)) : exact;
         if (found.size() != 1) {
-            throw new IllegalStateException(
-                    found.isEmpty()
-                            ? "node " + text + " not found: run \"overlay-node node ls\" to list the nodes"
-                            : "node " + text + " is ambiguous because it matches "
-                                    + found.stream().map(NodeEntry::id).toList() + ": use a longer ID prefix");
+            throw found.isEmpty()
+                    ? Rejections.notFound("node " + text + " not found: run \"overlay-node node ls\" to list the nodes")
+                    : Rejections.invalid("node " + text + " is ambiguous because it matches "
+                            + found.stream().map(NodeEntry::id).toList() + ": use a longer ID prefix");
         }
         return found.getFirst();
     }
@@ -100,27 +123,38 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
     }
 
     private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) throws IOException {
-        Set<String> up = node.peers().all().stream()
-                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
-                .map(PeerStatus::name)
-                .collect(Collectors.toSet());
+        var up = new HashSet<String>();
+        var addresses = new HashMap<String, IpAddress>();
+        for (PeerStatus peer : node.peers().all()) {
+            addresses.put(peer.name(), peer.path().vtep());
+            if (peer.state() != PeerStatus.State.FAILED) {
+                up.add(peer.name());
+            }
+        }
         up.add(node.name());
+        Optional.ofNullable(node.config().dataPath()).ifPresent(own -> addresses.put(node.name(), own));
         Set<String> unreachable = Set.copyOf(manager.unreachableManagers());
         Optional<String> leader = manager.leader();
-        Map<String, Identity> identities = manager.read(state ->
-                entries.stream().collect(Collectors.toMap(NodeEntry::id, each -> Identity.of(state, each))));
-        return entries.stream()
+        return manager
+                .read(state ->
+                        entries.stream().map(each -> Identity.of(state, each)).toList())
+                .stream()
                 .map(each -> describe(
                         each,
-                        Objects.requireNonNull(identities.get(each.id())),
-                        up.contains(each.name()),
+                        up.contains(each.entry().name()),
+                        Optional.ofNullable(addresses.get(each.entry().name())),
                         unreachable,
                         leader))
                 .toList();
     }
 
     private SwarmMember describe(
-            NodeEntry entry, Identity identity, boolean isUp, Set<String> unreachable, Optional<String> leader) {
+            Identity identity,
+            boolean isUp,
+            Optional<IpAddress> address,
+            Set<String> unreachable,
+            Optional<String> leader) {
+        NodeEntry entry = identity.entry();
         boolean isManager = entry.role() == Role.MANAGER;
         boolean isLeader = leader.equals(Optional.of(entry.id()));
         return new NodeSnapshot(
@@ -138,7 +172,12 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
                 identity.hostname(),
                 identity.host().os(),
                 identity.host().architecture(),
-                identity.host().engineLabels());
+                identity.host().engineLabels(),
+                address,
+                identity.host().version(),
+                identity.resources().milliCpus() * NANOS_PER_MILLI,
+                identity.resources().memoryBytes(),
+                RevisionCheck.describe(identity.revision()));
     }
 
     SwarmMember setRole(String name, SwarmRole desired, boolean isForced) throws IOException {
@@ -154,7 +193,7 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
     private void requireQuorum(ClusterStore manager, NodeEntry entry, Role role, String verb) throws IOException {
         Optional<String> violation = QuorumGuard.violation(manager, member.node(), entry, role);
         if (violation.isPresent()) {
-            throw new IllegalStateException("cannot " + verb + " node " + entry.name() + ": " + violation.get()
+            throw Rejections.invalid("cannot " + verb + " node " + entry.name() + ": " + violation.get()
                     + ". Bring those nodes back or demote them first, or use --force");
         }
     }
@@ -178,6 +217,34 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
                 after -> after.labels().equals(labels));
     }
 
+    /** Replaces all settings of a node. Below format level 7 this takes two commands, and is therefore not atomic. */
+    SwarmMember update(
+            String name, long expectedIndex, SwarmRole desired, Availability availability, Map<String, String> labels)
+            throws IOException {
+        ClusterStore manager = member.requireManager();
+        String id = find(manager, name).id();
+        boolean isAtomic = Commits.tryExtend(manager);
+        new RevisionCheck("node " + name, expectedIndex)
+                .await(manager, host, state -> state.revisions().of(find(state, id, id)));
+        NodeEntry entry = find(manager, id);
+        Role role = Role.valueOf(desired.name());
+        requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
+        var settings = new Command.SetNode(
+                id, io.dunlin.cluster.state.Availability.valueOf(availability.name()), new TreeMap<>(labels));
+        if (!isAtomic) {
+            Commits.commit(manager, settings);
+        }
+        return change(
+                manager,
+                entry,
+                _ -> isAtomic
+                        ? new Command.UpdateNode(id, expectedIndex, role, settings.availability(), settings.labels())
+                        : new Command.SetRole(id, role),
+                after -> after.role() == role
+                        && after.availability() == settings.availability()
+                        && after.labels().equals(labels));
+    }
+
     /** Builds a node update command from the node's current record in the cluster state. */
     private interface Change {
         Command of(NodeEntry before);
@@ -197,7 +264,7 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
             requireQuorum(manager, entry, Role.WORKER, "remove");
         }
         if (!isForced && before.isUp()) {
-            throw new IllegalStateException("node " + before.name() + " (" + before.id()
+            throw Rejections.invalid("node " + before.name() + " (" + before.id()
                     + ") is up: run \"overlay-node swarm leave\" on that node, or remove it with --force");
         }
         Commits.requireAccepted(manager.change(new Command.RemoveNode(entry.id(), isForced)));

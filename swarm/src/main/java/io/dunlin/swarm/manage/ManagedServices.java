@@ -2,11 +2,12 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.UpdateProgress;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -15,24 +16,30 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.Revision;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdateStatus;
-import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.manage.TaskSummaries.Summary;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and removes the services of a swarm. Their specifications come from the cluster state. Their
  * backends come from the local node, which knows them only for the networks that it has joined.
  */
-record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks running) {
+record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries summaries, ServiceCache cache) {
     /** An immutable snapshot of a service. */
     private record ServiceSnapshot(
             String id,
@@ -50,43 +57,83 @@ record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks runn
             Map<String, String> labels,
             int desired,
             int completed,
-            Optional<UpdateStatus> update)
+            Optional<UpdateStatus> update,
+            Map<String, String> annotations,
+            Revision revision,
+            Optional<ServiceDefinition> previous,
+            Optional<Instant> tasksChanged)
             implements SwarmService {}
 
     private record UpdateSnapshot(State state, String message, Instant started, Optional<Instant> completed)
             implements UpdateStatus {}
 
+    /**
+     * A service, with what only the rest of the cluster state tells about it.
+     *
+     * @param previousNetwork the ID of the own network in its previous definition
+     */
+    private record Listed(ServiceEntry entry, Summary summary, Revisions.Entry revision, String previousNetwork) {}
+
+    private record Listing(List<Listed> services, List<NetworkEntry> networks) {}
+
     List<SwarmService> all() throws IOException {
         return matching(_ -> true);
     }
 
+    /** Reads the entries first and parses them afterwards, because a read blocks the manager's thread. */
     private List<SwarmService> matching(Predicate<ServiceEntry> filter) throws IOException {
         Optional<? extends ClusterStore> manager = member.manager();
-        NodeView view = member.assignments().orElseThrow().view();
-        List<ServiceEntry> entries = view.services();
-        List<NetworkEntry> known = view.networks();
+        Listing listing;
         if (manager.isPresent()) {
             manager.get().catchUp();
-            entries = manager.get().read(state -> List.copyOf(state.services()));
-            known = manager.get().read(state -> List.copyOf(state.networks()));
+            Set<String> failedPeers = summaries.failedPeers();
+            listing = manager.get().read(state -> list(state, filter, failedPeers));
+        } else {
+            listing = list(member.assignments().orElseThrow().view(), filter);
         }
-        var networks = new ServiceNetworks(known);
-        Map<String, ManagedTasks.Summary> summaries = running.summaries(node);
-        return entries.stream()
-                .filter(filter)
-                .map(each -> describe(each, networks, summaries.getOrDefault(each.id(), ManagedTasks.Summary.NONE)))
+        var names = new HashMap<String, String>();
+        listing.networks().forEach(network -> names.put(network.id(), network.name()));
+        var joined = new TreeMap<String, OverlayNetwork>(String.CASE_INSENSITIVE_ORDER);
+        node.networks().forEach(network -> joined.put(network.spec().name(), network));
+        return listing.services().stream()
+                .map(each -> describe(each, id -> names.getOrDefault(id, id), joined))
                 .toList();
     }
 
-    private SwarmService describe(ServiceEntry service, ServiceNetworks networks, ManagedTasks.Summary summary) {
-        String network = networks.nameOf(service.network());
-        Optional<ServiceStatus> seen = node.networks().stream()
-                .filter(each -> each.spec().name().equalsIgnoreCase(network))
-                .map(OverlayNetwork::services)
-                .flatMap(services -> services.status(service.name()).stream())
-                .findFirst();
-        StoredService stored = StoredService.read(service);
-        String error = stored.error().isEmpty() ? "" : ServiceTasks.unreadable(stored.error());
+    private Listing list(ClusterState state, Predicate<ServiceEntry> filter, Set<String> failedPeers) {
+        cache.trim(state.services());
+        List<ServiceEntry> entries = state.services().stream().filter(filter).toList();
+        Map<String, Summary> byId = summaries.of(state, entries, failedPeers);
+        return new Listing(
+                entries.stream()
+                        .map(each -> new Listed(
+                                each,
+                                byId.getOrDefault(each.id(), Summary.NONE),
+                                state.revisions().of(each),
+                                state.previousNetwork(each)))
+                        .toList(),
+                List.copyOf(state.networks()));
+    }
+
+    private Listing list(NodeView view, Predicate<ServiceEntry> filter) {
+        cache.trim(view.services());
+        return new Listing(
+                view.services().stream()
+                        .filter(filter)
+                        .map(each -> new Listed(each, Summary.NONE, RevisionCheck.UNKNOWN, each.network()))
+                        .toList(),
+                view.networks());
+    }
+
+    private SwarmService describe(
+            Listed listed, UnaryOperator<String> networkNames, Map<String, OverlayNetwork> joined) {
+        ServiceEntry service = listed.entry();
+        String network = networkNames.apply(service.network());
+        Optional<ServiceStatus> seen = Optional.ofNullable(joined.get(network))
+                .flatMap(overlay -> overlay.services().status(service.name()));
+        ServiceCache.Parsed parsed = cache.get(service);
+        StoredService stored = parsed.stored();
+        Summary summary = listed.summary();
         return new ServiceSnapshot(
                 service.id(),
                 network,
@@ -97,23 +144,27 @@ record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks runn
                 stored.tasks(),
                 stored.replicas(),
                 summary.running(),
-                error.isEmpty() ? summary.waitsFor() : error,
-                error,
+                parsed.error().isEmpty() ? summary.waitsFor() : parsed.error(),
+                parsed.error(),
                 service.attachments().stream()
-                        .map(each -> describe(each, networks))
+                        .map(each -> describe(each, networkNames.apply(each.network())))
                         .toList(),
-                ServiceSettings.labels(service),
+                stored.labels(),
                 summary.counts().desired(),
                 summary.counts().completed(),
-                UpdateProgress.of(service).map(ManagedServices::describe));
+                parsed.progress().map(ManagedServices::describe),
+                stored.annotations(),
+                RevisionCheck.describe(listed.revision()),
+                parsed.previous().map(previous -> previous.network(networkNames.apply(listed.previousNetwork()))),
+                parsed.tasksChanged());
     }
 
-    private static SwarmService.Network describe(ServiceEntry.Attachment attachment, ServiceNetworks networks) {
+    private static SwarmService.Network describe(ServiceEntry.Attachment attachment, String network) {
         return new SwarmService.Network(
-                networks.nameOf(attachment.network()),
+                network,
                 attachment.aliases(),
                 attachment.vips().stream()
-                        .map(vip -> IpAddress.parse(vip.toString()))
+                        .map(vip -> new IpAddress(vip.high(), vip.low()))
                         .toList());
     }
 
@@ -137,20 +188,18 @@ record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks runn
                     .toList();
         }
         if (found.size() > 1) {
-            throw new IllegalStateException(
-                    "several networks have a service named " + name + ": choose one with --network");
+            throw Rejections.invalid("several networks have a service named " + name + ": choose one with --network");
         }
         return found.stream().findFirst().orElseThrow(() -> notFound(name));
     }
 
     static IllegalStateException notFound(String service) {
-        return new IllegalStateException(
+        return Rejections.notFound(
                 "service " + service + " not found: run \"overlay-node service ls\" to list the services");
     }
 
     static IllegalStateException noTasks(String service) {
-        return new IllegalStateException(
-                "service " + service + " has no swarm tasks: its backends were attached manually");
+        return Rejections.invalid("service " + service + " has no swarm tasks: its backends were attached manually");
     }
 
     /**
@@ -160,8 +209,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks runn
     SwarmService findReadable(@Nullable String network, String name) throws IOException {
         SwarmService service = find(network, name);
         if (!service.error().isEmpty()) {
-            throw new IllegalStateException(
-                    "service " + service.spec().name() + " cannot be updated: " + service.error());
+            throw Rejections.invalid("service " + service.spec().name() + " cannot be updated: " + service.error());
         }
         return service;
     }

@@ -9,6 +9,7 @@ import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.StoredConfig;
 import io.dunlin.swarm.Swarm;
@@ -27,6 +28,7 @@ import io.dunlin.swarm.watch.SwarmWatches;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +53,12 @@ public final class ManagedSwarm implements Swarm {
      */
     public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
         this.member = member;
-        this.nodes = new ManagedNodes(member, node);
+        this.nodes = new ManagedNodes(member, host, node);
         this.networks = new ManagedNetworks(member, host, node);
         this.secrets = new ManagedSecrets(member, host);
-        this.tasks = new ManagedTasks(member, host);
-        this.services = new ManagedServices(member, node, tasks);
+        var summaries = new TaskSummaries(host, node);
+        this.tasks = new ManagedTasks(member, summaries);
+        this.services = new ManagedServices(member, node, summaries, new ServiceCache());
         this.configs = new ManagedConfigs(member, host);
         this.watches = new SwarmWatches(member, host);
         this.logs = new ManagedLogs(member);
@@ -80,6 +83,12 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public String trouble() {
         return member.problem();
+    }
+
+    @Override
+    public Revision revision() throws IOException {
+        return RevisionCheck.describe(
+                member.requireManager().read(state -> state.revisions().ofSwarm()));
     }
 
     @Override
@@ -110,6 +119,13 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmMember setLabels(String node, Map<String, String> labels) throws IOException {
         return nodes.setLabels(node, labels);
+    }
+
+    @Override
+    public SwarmMember updateMember(
+            String node, long expectedIndex, SwarmRole role, Availability availability, Map<String, String> labels)
+            throws IOException {
+        return nodes.update(node, expectedIndex, role, availability, labels);
     }
 
     @Override
@@ -183,7 +199,25 @@ public final class ManagedSwarm implements Swarm {
             throws IOException {
         var _ = member.requireManager();
         String id = services.findReadable(network, service).id();
-        changes.update(id, change);
+        changes.update(id, Optional.empty(), change);
+        return services.find(null, id);
+    }
+
+    @Override
+    public SwarmService updateService(
+            @Nullable String network, String service, long expectedIndex, UnaryOperator<ServiceDefinition> change)
+            throws IOException {
+        var _ = member.requireManager();
+        String id = services.findReadable(network, service).id();
+        changes.update(id, Optional.of(new RevisionCheck("service " + service, expectedIndex)), change);
+        return services.find(null, id);
+    }
+
+    @Override
+    public SwarmService revertService(String service, long expectedIndex) throws IOException {
+        var _ = member.requireManager();
+        String id = services.findReadable(null, service).id();
+        changes.revert(id, new RevisionCheck("service " + service, expectedIndex));
         return services.find(null, id);
     }
 
@@ -202,12 +236,22 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public List<SwarmTask> tasks(@Nullable String network, String service) throws IOException {
-        return tasks.all(findWithTasks(network, service).id());
+        return tasks.current(findWithTasks(network, service).id());
     }
 
     @Override
     public List<SwarmTask> taskHistory(@Nullable String network, String service) throws IOException {
         return tasks.history(findWithTasks(network, service).id());
+    }
+
+    @Override
+    public List<SwarmTask> allTasks() throws IOException {
+        return tasks.all(_ -> true);
+    }
+
+    @Override
+    public List<SwarmTask> allTasks(String serviceId) throws IOException {
+        return tasks.all(serviceId::equals);
     }
 
     @Override
@@ -263,7 +307,19 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmSecret createSecret(String name, byte[] content) throws IOException {
-        return secrets.create(name, content);
+        return createSecret(name, content, Map.of());
+    }
+
+    @Override
+    public SwarmSecret createSecret(String name, byte[] content, Map<String, String> labels) throws IOException {
+        return secrets.create(name, content, labels);
+    }
+
+    @Override
+    public SwarmSecret updateSecret(
+            String secret, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+            throws IOException {
+        return secrets.update(secret, expectedIndex, labels, content);
     }
 
     @Override
@@ -289,6 +345,13 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public StoredConfig createConfig(String name, byte[] content, Map<String, String> labels) throws IOException {
         return configs.create(name, content, labels);
+    }
+
+    @Override
+    public StoredConfig updateConfig(
+            String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+            throws IOException {
+        return configs.update(config, expectedIndex, labels, content);
     }
 
     @Override

@@ -1,23 +1,21 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.manager.ClusterStore;
-import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.Progress;
 import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PeerStatus;
+import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.manage.TaskSummaries.Summary;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +23,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Lists and counts the tasks of a swarm's services. */
-record ManagedTasks(ClusterMember member, Host host) {
+/** Lists the tasks of a swarm's services. Thread-safe. */
+final class ManagedTasks {
+    private static final Comparator<TaskEntry> BY_SLOT =
+            Comparator.comparingInt(TaskEntry::slot).thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder());
+
+    private final ClusterMember member;
+    private final TaskSummaries summaries;
+
+    /** The parsed specifications. An entry lasts for as long as the cluster state refers to its text. */
+    private final Map<String, TaskSpec> specs = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** An immutable snapshot of a task. */
     private record TaskSnapshot(
             String id,
@@ -46,96 +55,102 @@ record ManagedTasks(ClusterMember member, Host host) {
             int failures,
             OptionalInt exitCode,
             boolean isUpToDate,
-            Optional<Result> result)
+            Optional<Result> result,
+            String serviceId,
+            String nodeId,
+            boolean isWanted,
+            boolean isPending,
+            Map<String, List<IpAddress>> addresses,
+            String containerId,
+            Revision revision)
             implements SwarmTask {}
 
-    /** A service's task counts, and the reason why tasks are pending. */
-    record Summary(int running, String waitsFor, TaskCounts counts) {
-        /** The empty summary, used for services without tasks and for all services on a worker. */
-        static final Summary NONE = new Summary(0, "", new TaskCounts(0, 0));
+    /** A task, with what only the rest of the cluster state tells about it. */
+    private record Listed(
+            TaskEntry task, Optional<ServiceEntry> service, String node, Map<String, List<IpAddress>> addresses) {}
+
+    ManagedTasks(ClusterMember member, TaskSummaries summaries) {
+        this.member = member;
+        this.summaries = summaries;
     }
 
-    /**
-     * Returns the task summary for each service, keyed by service ID. The scheduler is run for all services together,
-     * because they compete for the same node capacity.
-     */
-    Map<String, Summary> summaries(OverlayNode node) throws IOException {
-        Optional<? extends ClusterStore> manager = member.manager();
-        Set<String> failed = node.peers().all().stream()
-                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
-                .map(PeerStatus::name)
-                .collect(Collectors.toSet());
-        return manager.isEmpty() ? Map.of() : manager.get().read(state -> summaries(state, failed));
-    }
-
-    private Map<String, Summary> summaries(ClusterState state, Set<String> failedPeers) {
-        Map<String, String> waiting = TaskPlanner.plan(
-                        state, Observed.NOTHING, () -> "", host.clock().millis())
-                .waiting();
-        Set<String> down = state.nodes().stream()
-                .filter(node -> failedPeers.contains(node.name()))
-                .map(NodeEntry::id)
-                .collect(Collectors.toSet());
-        Map<String, List<TaskEntry>> byService =
-                state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
-        var summaries = new HashMap<String, Summary>();
-        for (ServiceEntry service : state.services()) {
-            if (service.hasTasks()) {
-                List<TaskEntry> tasks = byService.getOrDefault(service.id(), List.of());
-                long running = tasks.stream()
-                        .filter(task -> isRunning(service, task) && !down.contains(task.node()))
-                        .count();
-                summaries.put(
-                        service.id(),
-                        new Summary(
-                                (int) running,
-                                waiting.getOrDefault(service.id(), ""),
-                                TaskCounts.of(state, service, tasks, down)));
-            }
-        }
-        return summaries;
-    }
-
-    /** Outside a job, a task that has exited with code 0 and is not restarted counts as running, as it did in 0.2.0. */
-    private static boolean isRunning(ServiceEntry service, TaskEntry task) {
-        boolean hasSucceeded =
-                task.phase() == TaskPhase.COMPLETE && result(task).equals(Optional.of(SwarmTask.Result.COMPLETE));
-        return task.isWanted()
-                && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !ServiceTasks.isJob(service.settings()));
-    }
-
-    List<SwarmTask> all(String service) throws IOException {
-        return list(
-                service,
-                state -> state.tasks().stream().filter(task -> task.service().equals(service)));
+    List<SwarmTask> current(String service) throws IOException {
+        return list(state -> state.tasks().stream()
+                .filter(task -> task.service().equals(service))
+                .sorted(BY_SLOT));
     }
 
     List<SwarmTask> history(String service) throws IOException {
-        return list(service, state -> state.history(service).stream());
+        return list(state -> state.history(service).stream().sorted(BY_SLOT));
     }
 
-    private List<SwarmTask> list(String id, Function<ClusterState, Stream<TaskEntry>> tasks) throws IOException {
-        return member.requireManager().read(state -> {
-            var specs = new HashMap<String, TaskSpec>(); // Most tasks of a service have the same specification.
-            return state.service(id).stream()
-                    .flatMap(service -> tasks.apply(state)
-                            .sorted(Comparator.comparingInt(TaskEntry::slot)
-                                    .thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder()))
-                            .map(task -> describe(
-                                    state, service, task, specs.computeIfAbsent(task.run(), StoredService::task))))
+    /** Returns the pending, current and finished tasks of the services whose IDs match. */
+    List<SwarmTask> all(Predicate<String> isListed) throws IOException {
+        Set<String> failedPeers = summaries.failedPeers();
+        return list(state -> {
+            List<ServiceEntry> services = state.services().stream()
+                    .filter(service -> isListed.test(service.id()))
                     .toList();
+            Map<String, Summary> byId = summaries.of(state, services, failedPeers);
+            return Stream.concat(
+                            services.stream()
+                                    .flatMap(service ->
+                                            pending(state, service, byId.getOrDefault(service.id(), Summary.NONE))),
+                            Stream.concat(state.tasks().stream(), state.history().stream())
+                                    .filter(task -> isListed.test(task.service())))
+                    .sorted(Comparator.comparing(TaskEntry::service).thenComparing(BY_SLOT));
         });
     }
 
-    private static SwarmTask describe(ClusterState state, ServiceEntry service, TaskEntry task, TaskSpec spec) {
-        String node =
-                state.node(task.node()).map(state.nodeNames()::displayName).orElse(task.node());
+    /** Returns a placeholder without a node for each pending slot. Its ID has the length and alphabet of a task's. */
+    private static Stream<TaskEntry> pending(ClusterState state, ServiceEntry service, Summary summary) {
+        String run = service.settings().getOrDefault(ServiceEntry.RUN, "");
+        return summary.pendingSlots().stream()
+                .distinct()
+                .map(slot -> new TaskEntry(
+                        UUID.nameUUIDFromBytes((service.id() + "." + slot).getBytes(StandardCharsets.UTF_8))
+                                .toString()
+                                .replace("-", "")
+                                .substring(0, Math.min(service.id().length(), 32)),
+                        service.id(),
+                        slot,
+                        "",
+                        run,
+                        true,
+                        TaskPhase.ASSIGNED,
+                        summary.waitsFor(),
+                        state.revisions().of(service).updatedMillis()));
+    }
+
+    /** Reads the entries first and parses them afterwards, because a read blocks the manager's thread. */
+    private List<SwarmTask> list(Function<ClusterState, Stream<TaskEntry>> tasks) throws IOException {
+        List<Listed> listed = member.requireManager().read(state -> {
+            var addresses = new TaskAddresses(state);
+            var names = new HashMap<String, String>();
+            return tasks.apply(state)
+                    .map(task -> new Listed(
+                            task,
+                            state.service(task.service()),
+                            names.computeIfAbsent(
+                                    task.node(),
+                                    id -> state.node(id)
+                                            .map(state.nodeNames()::displayName)
+                                            .orElse(id)),
+                            addresses.of(task)))
+                    .toList();
+        });
+        return listed.stream().map(this::describe).toList();
+    }
+
+    private SwarmTask describe(Listed listed) {
+        TaskEntry task = listed.task();
+        String service = listed.service().map(ServiceEntry::name).orElse(task.service());
         return new TaskSnapshot(
                 task.id(),
-                service.name() + "." + (task.slot() == 0 ? node : task.slot()),
-                service.name(),
-                node,
-                spec,
+                service + "." + (task.slot() == 0 ? listed.node() : task.slot()),
+                service,
+                listed.node(),
+                specs.computeIfAbsent(task.run(), StoredService::task),
                 state(task),
                 Instant.ofEpochMilli(task.sinceMillis()),
                 task.text(),
@@ -143,8 +158,32 @@ record ManagedTasks(ClusterMember member, Host host) {
                 SwarmTask.Health.valueOf(task.details().health().name()),
                 task.details().failures(),
                 task.details().exitCode(),
-                task.run().equals(service.settings().get(ServiceEntry.RUN)),
-                result(task));
+                listed.service().filter(each -> isUpToDate(task, each)).isPresent(),
+                result(task),
+                task.service(),
+                task.node(),
+                task.isWanted(),
+                task.node().isEmpty(),
+                listed.addresses(),
+                task.details().containerId(),
+                revision(task));
+    }
+
+    /** A job can return to an earlier specification. The tasks that have ended by then belong to the earlier run. */
+    private static boolean isUpToDate(TaskEntry task, ServiceEntry service) {
+        boolean isOfEarlierRun = task.phase() == TaskPhase.ENDED
+                && ServiceTasks.isJob(service.settings())
+                && task.createdMillis() < Progress.changedMillis(service.settings());
+        return task.run().equals(service.settings().get(ServiceEntry.RUN)) && !isOfEarlierRun;
+    }
+
+    /** Derives an index that grows whenever the task enters another phase or is told to stop. */
+    private static Revision revision(TaskEntry task) {
+        long created = task.createdMillis() == 0 ? task.sinceMillis() : task.createdMillis();
+        return new Revision(
+                2 * Math.max(0, task.sinceMillis() - task.createdMillis()) + (task.isWanted() ? 1 : 2),
+                Instant.ofEpochMilli(created),
+                Instant.ofEpochMilli(task.sinceMillis()));
     }
 
     private static Optional<SwarmTask.Result> result(TaskEntry task) {

@@ -6,20 +6,24 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.scheduler.Progress;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.ServiceDefinition;
+import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.PublishedPorts;
+import io.dunlin.swarm.overlay.ServiceJson;
 import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.StoredCredentials;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,13 +31,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
  * Creates, updates and rolls back services. An update takes these steps:
  * <ol>
  *   <li>Read the service from this manager's replica, and let the caller change its definition.
- *   <li>Validate the result, and store any new registry credentials.
+ *   <li>Validate the result, store any new registry credentials, and record the definition that is being replaced.
  *   <li>Commit it on the condition that the service is unchanged. Otherwise start again, because another user or the
  *       scheduler, which records the progress of updates in the service, came first.
  * </ol>
@@ -60,35 +65,43 @@ record ServiceChanges(ClusterMember member, Host host) {
         String own = networks.own(service).id();
         ServiceEntry entry = PublishedPorts.set(
                 ServiceSettings.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
-        entry = entry.settings(ServiceSettings.withLabels(entry.settings(), service.labels()));
+        entry = ServiceSettings.withMode(
+                withMetadata(entry, service),
+                service.spec().mode(),
+                !service.spec().vips().isEmpty() || networks.isReachable(service, own));
         if (service.tasks().isPresent()) {
             TaskSpec spec = networks.stored(service.tasks().get(), own, List.of());
             TaskRules.check(TaskSettings.of(spec, service.replicas()));
-            entry = withTasks(entry, withCredentials(spec, service, Optional.empty()), service.replicas());
+            entry = withTasks(entry, spec, service);
         }
         Commits.commit(manager, new Command.CreateService(entry));
         String id = entry.id();
         return manager.find(state -> state.service(id)).id();
     }
 
-    void update(String id, UnaryOperator<ServiceDefinition> change) throws IOException {
-        commit(id, entry -> {
+    /**
+     * Changes the definition of a service.
+     *
+     * @param check the revision that the service must have, if any
+     */
+    void update(String id, Optional<RevisionCheck> check, UnaryOperator<ServiceDefinition> change) throws IOException {
+        commit(id, check, entry -> {
             ServiceNetworks networks = networks();
-            ServiceDefinition before = StoredService.read(entry)
-                    .definition(ServiceSettings.labels(entry))
-                    .network(networks.nameOf(entry.network()));
+            ServiceDefinition before = StoredService.read(entry).definition().network(networks.nameOf(entry.network()));
             ServiceDefinition after = change.apply(before.tasks()
                     .map(spec -> before.tasks(networks.listed(spec, entry.network())))
                     .orElse(before));
             requireCompatible(before, after);
             ServiceEntry updated = withoutTaskChanges(entry, before, after);
             if (before.tasks().isEmpty()) {
-                return updated;
+                return ServiceSettings.withMode(updated, after.spec().mode(), true);
             }
             TaskSpec old = before.tasks().get();
             TaskSpec spec = networks.stored(after.tasks().orElse(old), entry.network(), old.all(TaskOption.NETWORK));
             TaskRules.check(ServiceTasks.of(entry), TaskSettings.of(spec, after.replicas()));
-            return withTasks(updated, withCredentials(spec, after, StoredCredentials.secretOf(old)), after.replicas());
+            // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
+            boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
+            return withTasks(ServiceSettings.withMode(updated, after.spec().mode(), needsVip), spec, after);
         });
     }
 
@@ -96,10 +109,9 @@ record ServiceChanges(ClusterMember member, Host host) {
         ServiceSpec old = before.spec();
         String service = "service " + old.name();
         if (!after.spec().name().equals(old.name())
-                || after.spec().mode() != old.mode()
                 || !after.spec().vips().isEmpty() && !after.spec().vips().equals(old.vips())) {
-            throw new IllegalArgumentException("the name, endpoint mode and virtual IPs of " + service
-                    + " cannot be changed: create another service");
+            throw new IllegalArgumentException(
+                    "the name and virtual IPs of " + service + " cannot be changed: create another service");
         }
         if (after.network().isPresent() && !after.network().equals(before.network())) {
             throw new IllegalArgumentException(
@@ -116,38 +128,47 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
     }
 
-    /** Applies the specification, ports and labels. What is unchanged keeps its stored form. */
+    private static ServiceEntry withMetadata(ServiceEntry entry, ServiceDefinition service) {
+        return entry.settings(ServiceSettings.withAnnotations(
+                ServiceSettings.withLabels(entry.settings(), service.labels()), service.annotations()));
+    }
+
+    /** Applies the specification, ports, labels and annotations. What is unchanged keeps its stored form. */
     private static ServiceEntry withoutTaskChanges(
             ServiceEntry entry, ServiceDefinition before, ServiceDefinition after) {
-        ServiceEntry updated = entry.settings(ServiceSettings.withLabels(entry.settings(), after.labels()));
-        if (after.spec().equals(before.spec()) && after.published().equals(before.published())) {
+        ServiceEntry updated = withMetadata(entry, after);
+        // A specification without virtual IPs keeps the allocated ones.
+        ServiceJson old = ServiceJson.of(before.spec()).withoutVips();
+        boolean hasSameSpec = ServiceJson.of(after.spec()).withoutVips().equals(old);
+        if (hasSameSpec && after.published().equals(before.published())) {
             return updated;
         }
         PublishedPort.check(after.spec(), after.published());
-        if (!after.spec().equals(before.spec())) {
+        if (!hasSameSpec) {
             updated = updated.settings(ServiceSettings.withSpec(updated.settings(), after.spec()));
         }
         return PublishedPorts.set(updated, after.published());
     }
 
-    private TaskSpec withCredentials(TaskSpec spec, ServiceDefinition service, Optional<String> current)
-            throws IOException {
+    /** Applies a task specification in its stored form, the scheduling settings and any registry credentials. */
+    private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, ServiceDefinition service) throws IOException {
+        Optional<String> secret = Optional.ofNullable(entry.settings().get(ServiceEntry.CREDENTIALS));
         Optional<RegistryCredentials> credentials = service.registryCredentials();
-        if (credentials.isEmpty()) {
-            return current.map(secret -> StoredCredentials.refer(spec, secret)).orElse(spec);
+        if (credentials.isPresent()) {
+            if (spec.kind().equals(TaskSpec.PROGRAM)) {
+                throw new IllegalArgumentException(
+                        "registry credentials apply only to images, not to programs: remove them");
+            }
+            secret = Optional.of(new ManagedSecrets(member, host).store(credentials.get(), secret));
         }
-        if (spec.kind().equals(TaskSpec.PROGRAM)) {
-            throw new IllegalArgumentException(
-                    "registry credentials apply only to images, not to programs: remove them");
-        }
-        return StoredCredentials.refer(spec, new ManagedSecrets(member, host).store(credentials.get(), current));
-    }
-
-    private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
         String stored = entry.settings().get(ServiceEntry.RUN);
-        ServiceTasks tasks =
-                stored == null ? TaskSettings.of(spec, replicas) : TaskSettings.update(stored, spec, replicas);
-        return entry.settings(tasks.applyTo(entry.settings(), host.clock().millis()));
+        ServiceTasks tasks = stored == null
+                ? TaskSettings.of(spec, service.replicas(), secret.isPresent())
+                : TaskSettings.update(stored, spec, service.replicas(), secret.isPresent());
+        var settings =
+                new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
+        secret.ifPresent(name -> settings.put(ServiceEntry.CREDENTIALS, name));
+        return entry.settings(settings);
     }
 
     private ServiceNetworks networks() throws IOException {
@@ -156,33 +177,66 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** Replaces the published ports. Unlike {@link #update}, this does not resume a paused update. */
     void publish(String id, List<PublishedPort> published) throws IOException {
-        commit(id, before -> {
-            PublishedPort.check(ServiceSettings.spec(before), published);
-            return PublishedPorts.set(before, published);
+        commit(id, Optional.empty(), before -> {
+            ServiceSpec spec = ServiceSettings.requestedSpec(before);
+            PublishedPort.check(spec, published);
+            boolean needsVip = before.hasVip() || published.stream().anyMatch(port -> !port.isOnHost());
+            return PublishedPorts.set(ServiceSettings.withMode(before, spec.mode(), needsVip), published);
         });
     }
 
     void rollBack(String id) throws IOException {
-        commit(id, before -> {
+        commit(id, Optional.empty(), before -> {
             SortedMap<String, String> settings =
                     ServiceTasks.rollBack(before.settings(), host.clock().millis());
             if (settings.isEmpty()) {
-                throw new IllegalStateException(
-                        "service " + before.name()
-                                + " cannot be rolled back: it has no previous specification, it has already been rolled back automatically, or that specification used a secret, config or network that has been removed");
+                throw noPrevious(before);
             }
             return before.settings(settings);
         });
     }
 
-    private void commit(String id, Change change) throws IOException {
+    /** Restores the whole previous definition. As in Docker, doing so again returns to the current one. */
+    void revert(String id, RevisionCheck check) throws IOException {
+        commit(
+                id,
+                Optional.of(check),
+                before -> ServiceTasks.revert(
+                                before,
+                                UpdateProgress.started(true, host.clock().millis()))
+                        .orElseThrow(() -> noPrevious(before)));
+    }
+
+    private static SwarmException noPrevious(ServiceEntry service) {
+        return Rejections.invalid(
+                "service " + service.name()
+                        + " cannot be rolled back: it has no previous specification, it has already been rolled back automatically, or that specification used a secret, config or network that has been removed");
+    }
+
+    /** A service as this manager's replica has it. */
+    private record Current(ServiceEntry entry, Revisions.Entry revision) {
+        static Current of(ClusterState state, String id) {
+            ServiceEntry entry = state.service(id).orElseThrow(() -> ManagedServices.notFound(id));
+            return new Current(entry, state.revisions().of(entry));
+        }
+    }
+
+    private void commit(String id, Optional<RevisionCheck> check, Change change) throws IOException {
         ClusterStore manager = member.requireManager();
+        if (check.isPresent()) {
+            var _ = Commits.tryExtend(manager);
+            check.get().await(manager, host, state -> Current.of(state, id).revision());
+        }
         for (int attempt = 1; ; attempt++) {
-            ServiceEntry before =
-                    manager.read(state -> state.service(id)).orElseThrow(() -> ManagedServices.notFound(id));
-            ServiceEntry after = change.apply(before);
-            Outcome outcome = Commits.propose(
-                    manager, Command.UpdateService.ifUnchanged(before, after.ports(), after.settings()));
+            Current current = manager.read(state -> Current.of(state, id));
+            check.ifPresent(each -> each.require(current.revision().index()));
+            ServiceEntry before = current.entry();
+            ServiceEntry changed = change.apply(before);
+            // A manager of version 0.2.0 would keep the record of the previous definition, although it outdates it.
+            ServiceEntry after = manager.read(ClusterState::isExtended)
+                    ? ServiceVersions.remember(before, changed, check.isPresent())
+                    : changed;
+            Outcome outcome = Commits.propose(manager, Command.UpdateService.ifUnchanged(before, after));
             if (outcome instanceof Outcome.Rejected rejected
                     && rejected.reason() == Outcome.Reason.STALE
                     && attempt < MAX_ATTEMPTS) {
@@ -192,8 +246,10 @@ record ServiceChanges(ClusterMember member, Host host) {
             Commits.requireAccepted(outcome);
             // Wait for this manager's replica, so that the caller reads its own change. The scheduler may already have
             // changed the service again.
-            var _ = manager.find(
-                    state -> state.service(id).filter(now -> !now.equals(before) || isApplied(after, now)));
+            var _ = manager.find(state -> state.service(id)
+                    .filter(now -> !now.settings().equals(before.settings())
+                            || !now.ports().equals(before.ports())
+                            || isApplied(after, now)));
             if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
                 return;
             }

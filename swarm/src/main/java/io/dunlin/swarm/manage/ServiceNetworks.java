@@ -31,7 +31,7 @@ record ServiceNetworks(List<NetworkEntry> all) {
         List<NetworkEntry> created =
                 all.stream().filter(network -> !network.isIngress()).toList();
         if (created.size() > 1) {
-            throw new IllegalStateException("the swarm has several networks, choose one with --network: "
+            throw Rejections.invalid("the swarm has several networks, choose one with --network: "
                     + String.join(", ", created.stream().map(NetworkEntry::name).toList()));
         }
         return (created.isEmpty() && service.tasks().isPresent() ? all : created)
@@ -56,7 +56,22 @@ record ServiceNetworks(List<NetworkEntry> all) {
     }
 
     private static IllegalStateException notFound(String network) {
-        return new IllegalStateException(network + " not found: create one with \"overlay-node network create\"");
+        return Rejections.notFound(network + " not found: create one with \"overlay-node network create\"");
+    }
+
+    /**
+     * Returns whether anything could reach a virtual IP of a service. Nothing can if the service is isolated in the
+     * ingress network and off the routing mesh. Omitting its address leaves room in that network's single subnet.
+     *
+     * @param own the ID of the service's network, if its tasks list none
+     */
+    boolean isReachable(ServiceDefinition service, String own) {
+        return service.published().stream().anyMatch(port -> !port.isOnHost())
+                || service.tasks()
+                        .filter(tasks -> tasks.isSet(TaskOption.ISOLATED))
+                        .filter(tasks -> listed(tasks, own).all(TaskOption.NETWORK).stream()
+                                .allMatch(network -> named(network.name()).isIngress()))
+                        .isEmpty();
     }
 
     /** Returns the specification with its networks listed, even if it has only the service's own. */

@@ -4,6 +4,7 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceVersions;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -48,13 +49,14 @@ final class StateSize {
                         .map(before -> size(state, before.settings(update.settings())) - size(state, before))
                         .orElse(0L);
             case Command.CreateNetwork create -> size(create.network().labels());
-            case Command.SetNode set ->
-                size(set.labels())
-                        - state.node(set.node())
-                                .map(node -> size(node.labels()))
-                                .orElse(0L);
+            case Command.SetNode set -> growth(state, set.node(), set.labels());
+            case Command.UpdateNode update -> growth(state, update.node(), update.labels());
             default -> 0;
         };
+    }
+
+    private static long growth(ClusterState state, String node, Map<String, String> labels) {
+        return size(labels) - state.node(node).map(each -> size(each.labels())).orElse(0L);
     }
 
     private static long total(ClusterState state) {
@@ -79,9 +81,14 @@ final class StateSize {
     }
 
     private static long size(Map<String, String> texts) {
-        return texts.entrySet().stream()
-                .mapToLong(each -> size(each.getKey()) + size(each.getValue()) + SETTING_OVERHEAD)
-                .sum();
+        long size = 0;
+        for (Map.Entry<String, String> each : texts.entrySet()) {
+            // The previous definition is not counted, or else removing labels would not make a service smaller.
+            if (!ServiceVersions.isPrevious(each.getKey())) {
+                size += size(each.getKey()) + size(each.getValue()) + SETTING_OVERHEAD;
+            }
+        }
+        return size;
     }
 
     private static long size(String text) {

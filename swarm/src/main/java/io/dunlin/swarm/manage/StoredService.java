@@ -26,27 +26,41 @@ import java.util.function.Supplier;
  * @param error the reason why a part is unreadable; empty if all parts are readable
  */
 record StoredService(
-        ServiceSpec spec, List<PublishedPort> published, Optional<TaskSpec> tasks, Replicas replicas, String error) {
+        ServiceSpec spec,
+        List<PublishedPort> published,
+        Optional<TaskSpec> tasks,
+        Replicas replicas,
+        Map<String, String> labels,
+        Map<String, String> annotations,
+        String error) {
     /** The placeholder for an unreadable task specification. */
     private static final TaskSpec UNREADABLE = TaskSpec.of("unknown", "(unreadable)");
 
     static StoredService read(ServiceEntry service) {
         var errors = new ArrayList<String>();
-        ServiceSpec spec = read(() -> ServiceSettings.spec(service), () -> ServiceSpec.named(service.name()), errors);
-        List<PublishedPort> published = read(() -> PublishedPorts.of(service), List::of, errors);
+        ServiceSpec spec =
+                read(() -> ServiceSettings.requestedSpec(service), () -> ServiceSpec.named(service.name()), errors);
+        List<PublishedPort> published = read(() -> List.copyOf(PublishedPorts.of(service)), List::of, errors);
         Optional<TaskSpec> tasks = Optional.ofNullable(service.settings().get(ServiceEntry.RUN))
                 .map(run -> read(() -> TaskSettings.read(run), () -> UNREADABLE, errors));
         int count = (int) ServiceTasks.count(service, 0);
         Replicas replicas = tasks.isEmpty()
                 ? Replicas.of(0)
                 : read(() -> TaskSettings.replicas(ServiceTasks.of(service)), () -> Replicas.of(count), errors);
-        return new StoredService(spec, published, tasks, replicas, errors.isEmpty() ? "" : errors.getFirst());
+        return new StoredService(
+                spec,
+                published,
+                tasks,
+                replicas,
+                ServiceSettings.labels(service),
+                ServiceSettings.annotations(service),
+                errors.isEmpty() ? "" : errors.getFirst());
     }
 
     /** Returns the service's definition, without its network. */
-    ServiceDefinition definition(Map<String, String> labels) {
+    ServiceDefinition definition() {
         ServiceDefinition plain =
-                ServiceDefinition.of(spec).published(published).labels(labels);
+                ServiceDefinition.of(spec).published(published).labels(labels).annotations(annotations);
         return tasks.map(each -> plain.tasks(each).replicas(replicas)).orElse(plain);
     }
 

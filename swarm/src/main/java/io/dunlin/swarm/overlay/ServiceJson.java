@@ -54,6 +54,11 @@ public record ServiceJson(
                 health == null ? null : health.retries());
     }
 
+    public ServiceJson withoutVips() {
+        return new ServiceJson(
+                name, List.of(), ports, mode, strategy, prefersLocal, health, intervalMillis, timeoutMillis, retries);
+    }
+
     /**
      * Parses and validates the fields.
      *

@@ -21,6 +21,10 @@ import java.util.TreeMap;
 public final class ServiceSettings {
     private static final String SPEC = "spec";
     private static final String LABEL = "label.";
+    private static final String ANNOTATION = ServiceEntry.EXTENDED_PREFIX + "annotation.";
+
+    /** Marks a service in VIP mode that has no virtual IP, because nothing could reach it. */
+    private static final String OMITS_VIP = ServiceEntry.EXTENDED_PREFIX + "omitsVip";
 
     /** The JSON mapper. It ignores unknown fields, because a manager running a later version may have added some. */
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -57,21 +61,56 @@ public final class ServiceSettings {
 
     /** Returns a copy of a service's settings with all labels replaced. */
     public static SortedMap<String, String> withLabels(Map<String, String> settings, Map<String, String> labels) {
+        return with(settings, LABEL, labels);
+    }
+
+    /** Returns a copy of a service's settings with all annotations replaced. */
+    public static SortedMap<String, String> withAnnotations(
+            Map<String, String> settings, Map<String, String> annotations) {
+        return with(settings, ANNOTATION, annotations);
+    }
+
+    private static SortedMap<String, String> with(
+            Map<String, String> settings, String prefix, Map<String, String> values) {
         var after = new TreeMap<>(settings);
-        after.keySet().removeIf(key -> key.startsWith(LABEL));
-        labels.forEach((key, value) -> after.put(LABEL + key, value));
+        after.keySet().removeIf(key -> key.startsWith(prefix));
+        values.forEach((key, value) -> after.put(prefix + key, value));
         return after;
     }
 
     /** Returns the labels of a service. */
     public static Map<String, String> labels(ServiceEntry service) {
-        var labels = new TreeMap<String, String>();
+        return under(service, LABEL);
+    }
+
+    public static Map<String, String> annotations(ServiceEntry service) {
+        return under(service, ANNOTATION);
+    }
+
+    private static Map<String, String> under(ServiceEntry service, String prefix) {
+        var values = new TreeMap<String, String>();
         service.settings().forEach((key, value) -> {
-            if (key.startsWith(LABEL)) {
-                labels.put(key.substring(LABEL.length()), value);
+            if (key.startsWith(prefix)) {
+                values.put(key.substring(prefix.length()), value);
             }
         });
-        return Collections.unmodifiableMap(labels);
+        return Collections.unmodifiableMap(values);
+    }
+
+    /**
+     * Returns a copy of a service in the given endpoint mode.
+     *
+     * @param isReachable false if nothing could reach a virtual IP of the service, so that it needs none
+     */
+    public static ServiceEntry withMode(ServiceEntry service, Service.Mode mode, boolean isReachable) {
+        var settings = new TreeMap<>(service.settings());
+        settings.compute(OMITS_VIP, (_, _) -> mode == Service.Mode.VIP && !isReachable ? "" : null);
+        return service.settings(settings).hasVip(mode == Service.Mode.VIP && isReachable);
+    }
+
+    /** Works like {@link #spec}, but returns the endpoint mode that the user chose even if the virtual IP is omitted. */
+    public static ServiceSpec requestedSpec(ServiceEntry service) {
+        return spec(service.settings().containsKey(OMITS_VIP) ? service.hasVip(true) : service);
     }
 
     /**

@@ -44,7 +44,17 @@ public final class TaskSettings {
      * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
      */
     public static ServiceTasks of(TaskSpec spec, Replicas replicas) {
-        return of(write(spec), spec, replicas);
+        return of(spec, replicas, false);
+    }
+
+    /**
+     * Works like {@link #of(TaskSpec, Replicas)}.
+     *
+     * @param hasCredentials whether the service has registry credentials, so that its tasks must not be placed on nodes of
+     *     version 0.2.0
+     */
+    public static ServiceTasks of(TaskSpec spec, Replicas replicas, boolean hasCredentials) {
+        return of(write(spec, hasCredentials), spec, replicas);
     }
 
     /**
@@ -54,7 +64,12 @@ public final class TaskSettings {
      * @param stored the service's current encoded specification
      */
     public static ServiceTasks update(String stored, TaskSpec spec, Replicas replicas) {
-        return of(read(stored).equals(spec) ? stored : write(spec), spec, replicas);
+        return update(stored, spec, replicas, false);
+    }
+
+    /** Works like {@link #update(String, TaskSpec, Replicas)}, for a service that may have registry credentials. */
+    public static ServiceTasks update(String stored, TaskSpec spec, Replicas replicas, boolean hasCredentials) {
+        return of(read(stored).equals(spec) ? stored : write(spec, hasCredentials), spec, replicas);
     }
 
     private static ServiceTasks of(String run, TaskSpec spec, Replicas replicas) {
@@ -122,12 +137,10 @@ public final class TaskSettings {
                 .update(policy(tasks.updateConfig()));
     }
 
-    private static String write(TaskSpec spec) {
-        List<String> secrets = Stream.of(
+    private static String write(TaskSpec spec, boolean hasCredentials) {
+        List<String> secrets = Stream.concat(
                         spec.secrets().stream().map(TaskSecret::source),
-                        spec.all(TaskOption.CONFIG).stream().map(config -> SecretEntry.CONFIG_PREFIX + config.source()),
-                        StoredCredentials.secretOf(spec).stream())
-                .flatMap(names -> names)
+                        spec.all(TaskOption.CONFIG).stream().map(config -> SecretEntry.CONFIG_PREFIX + config.source()))
                 .distinct()
                 .toList();
         List<EncodedTaskSpec.Network> networks = spec.all(TaskOption.NETWORK).stream()
@@ -139,7 +152,8 @@ public final class TaskSettings {
             values.put(IMAGE_HEALTH, List.of());
         }
         try {
-            return new EncodedTaskSpec(secrets, networks, hasOptions, JSON.writeValueAsString(values)).text();
+            return new EncodedTaskSpec(secrets, networks, hasOptions || hasCredentials, JSON.writeValueAsString(values))
+                    .text();
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }

@@ -5,8 +5,5 @@ public final class OptionKeys {
     /** The prefix of each task option's key. */
     public static final String PREFIX = "option.";
 
-    /** The key whose value is the name of the secret that holds the service's registry credentials. */
-    public static final String REGISTRY = PREFIX + "registry-credentials";
-
     private OptionKeys() {}
 }

@@ -1,9 +1,13 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.swarm.RegistryCredentials;
+import io.dunlin.swarm.overlay.StoredCredentials;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Caches the secrets, configs and registry credentials of one task. Each is fetched once, so that the task can restart
@@ -33,5 +37,20 @@ public final class SecretCache {
             byName.put(name, content);
         }
         return content.clone();
+    }
+
+    /**
+     * Returns the latest registry credentials of a service, so that a task that cannot pull its image recovers when they
+     * are corrected.
+     */
+    public Optional<RegistryCredentials> credentials(String serviceId) throws IOException {
+        Optional<String> name = member.assignments().stream()
+                .flatMap(assignments -> assignments.view().services().stream())
+                .filter(service -> service.id().equals(serviceId))
+                .findFirst()
+                .map(service -> service.settings().get(ServiceEntry.CREDENTIALS));
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(StoredCredentials.read(get(name.get(), "the registry credentials")));
     }
 }

@@ -35,11 +35,13 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
                     : plan.select(slot, run.get(), each -> isRestart || !each.isAwaited());
             if (node.isEmpty()) {
                 missing++;
+                plan.pendingSlots.add(slot.number);
                 if (!plan.desired.isGlobal() && unplaceable.add(run.get())) {
                     summary = plan.rejectionSummary(slot, run.get());
                 }
             } else if (node.get().isAwaited()) {
                 heldBack++;
+                plan.pendingSlots.add(slot.number);
                 node.get().add(plan.service, plan.desired);
             } else {
                 plan.start(slot, run.get(), node.get());

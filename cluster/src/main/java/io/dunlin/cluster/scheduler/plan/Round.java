@@ -5,10 +5,15 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.TaskTraits;
 import io.dunlin.cluster.scheduler.placement.Candidate;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.Views;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,6 +36,7 @@ final class Round {
     private final Observed observed;
     private final Function<String, TaskTraits> parser;
     private final Map<String, TaskTraits> traits = new HashMap<>();
+    private final Map<String, List<NetworkEntry>> retiredByNode = new HashMap<>();
     private Duration nextStepIn = TaskPlanner.Step.NEVER;
     private int tasks;
     private long length;
@@ -56,6 +62,19 @@ final class Round {
     Observed.Task observed(TaskEntry task) {
         Observed.Task seen = observed.tasks().get(task.id());
         return seen != null ? seen : Observed.Task.estimate(task, nowMillis);
+    }
+
+    /**
+     * Returns the name of a network of the service, if a node still has tasks in a removed network of that name. The node
+     * can join the new network only after it has left the old one.
+     */
+    Optional<String> replacedNetwork(ServiceEntry service, String node) {
+        return retiredByNode.computeIfAbsent(node, _ -> Views.retiredOn(state, node)).stream()
+                .map(NetworkEntry::name)
+                .filter(name -> state.network(name)
+                        .filter(network -> service.isIn(network.id()))
+                        .isPresent())
+                .findFirst();
     }
 
     /** Returns whether a running timer has reached a period. If it has not, the next step is due when it will. */

@@ -56,12 +56,17 @@ final class ServicePlan {
     /** The human-readable reason why tasks of the service are pending; empty if none are. */
     String pendingReason = "";
 
+    /** The numbers of the empty slots that get no task in this step, for the {@link #pendingReason}. */
+    final List<Integer> pendingSlots = new ArrayList<>();
+
+    private final ServiceEntry entry;
     private final Map<String, List<TaskEntry>> history = new HashMap<>();
     private final Map<String, NodeSelector> selectors = new HashMap<>();
     private Optional<UpdateProgress> progress;
 
     ServicePlan(Round round, ServiceEntry entry, ServiceTasks desired, Collection<TaskEntry> tasks) {
         this.round = round;
+        this.entry = entry;
         this.service = entry.id();
         this.desired = desired;
         this.settings = new TreeMap<>(entry.settings());
@@ -245,13 +250,20 @@ final class ServicePlan {
                 .toList();
     }
 
-    /** Starts a task. If the step is full, the task only occupies its slot and node, and the next step starts it. */
+    /**
+     * Starts a task. If the step is full, or the node is not ready for one of the service's networks, the task only
+     * occupies its slot and node, and a later step starts it.
+     */
     void start(Slot slot, String run, Candidate node) {
         TaskEntry task = TaskEntry.of(round.ids.get(), service, slot.number, node.id(), run)
                 .attempts(round.state.isExtended() ? attemptsUsed(slot, run) : 0);
         slot.tasks.add(task);
         node.add(service, desired);
-        if (round.admit(run)) {
+        Optional<String> network = round.replacedNetwork(entry, node.id());
+        if (network.isPresent()) {
+            pendingSlots.add(slot.number);
+            pendingReason = "waiting for the tasks of the removed network " + network.get() + " to stop";
+        } else if (round.admit(run)) {
             started.add(task);
             vacated.remove(slot.key);
             if (inspector.isCurrent(task) && inspector.isRunOnce(task)) {
@@ -315,8 +327,8 @@ final class ServicePlan {
                         .isPresent();
     }
 
-    /** Returns the service's settings with the progress of this step. */
-    SortedMap<String, String> updatedSettings() {
+    /** Returns the service with the progress of this step. */
+    ServiceEntry updated() {
         if (desired.isGlobal()) {
             List.of(finished, succeeded, vacated)
                     .forEach(keys -> keys.removeIf(key -> !round.candidates.containsKey(key)));
@@ -327,6 +339,6 @@ final class ServicePlan {
         if (round.state.isExtended()) { // Without a task history, an empty slot has nothing to continue.
             Progress.putSlots(settings, Progress.VACATED, vacated);
         }
-        return settings;
+        return settings.equals(entry.settings()) ? entry : entry.settings(settings);
     }
 }

@@ -11,13 +11,13 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,7 +43,8 @@ public final class TaskPlanner {
     private final Round round;
     private final List<TaskEntry> started = new ArrayList<>();
     private final List<String> stopped = new ArrayList<>();
-    private final Map<String, SortedMap<String, String>> settings = new LinkedHashMap<>();
+    private final List<UpdateService> updates = new ArrayList<>();
+    private final Map<String, List<Integer>> pendingSlots = new HashMap<>();
     private final Map<String, String> waiting = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
 
@@ -57,12 +58,17 @@ public final class TaskPlanner {
      * @param command the tasks to start and to stop, and the services whose progress has changed or that are rolled
      *     back; possibly none
      * @param waiting the human-readable reason why tasks are pending, keyed by service ID
+     * @param pendingSlots the numbers of the slots whose tasks are pending, keyed by service ID
      * @param errors the reason why a service could not be planned at all, keyed by service ID. Its tasks are left unchanged,
      *     and it also appears in {@code waiting}
      * @param nextStepIn the time until the next step is due if nothing else changes
      */
     public record Step(
-            PlanTasks command, Map<String, String> waiting, Map<String, String> errors, Duration nextStepIn) {
+            PlanTasks command,
+            Map<String, String> waiting,
+            Map<String, List<Integer>> pendingSlots,
+            Map<String, String> errors,
+            Duration nextStepIn) {
         /** The value of {@code nextStepIn} when no further scheduling step is due. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
@@ -79,6 +85,18 @@ public final class TaskPlanner {
     }
 
     /**
+     * Computes a step only to learn which tasks of some services are pending, and why. The resources that other services
+     * have reserved are ignored.
+     *
+     * @param down the IDs of the nodes that are down
+     */
+    public static Step preview(
+            ClusterState state, Collection<ServiceEntry> services, Set<String> down, long nowMillis) {
+        var observed = new Observed(down, Set.of(), Set.of(), Map.of());
+        return new TaskPlanner(new Round(state, observed, _ -> TaskTraits.DEFAULT, () -> "", nowMillis)).plan(services);
+    }
+
+    /**
      * Computes the next scheduling step: the tasks to start and to stop.
      *
      * @param traits parses an encoded task specification
@@ -91,15 +109,15 @@ public final class TaskPlanner {
             Function<String, TaskTraits> traits,
             Supplier<String> ids,
             long nowMillis) {
-        return new TaskPlanner(new Round(state, observed, traits, ids, nowMillis)).plan();
+        return new TaskPlanner(new Round(state, observed, traits, ids, nowMillis)).plan(state.services());
     }
 
-    private Step plan() {
+    private Step plan(Collection<ServiceEntry> services) {
         ClusterState state = round.state;
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
         var plans = new ArrayList<ServicePlan>();
-        for (ServiceEntry service : state.services()) {
+        for (ServiceEntry service : services) {
             if (service.hasTasks()) {
                 read(service, byService.getOrDefault(service.id(), List.of())).ifPresent(plans::add);
             }
@@ -111,7 +129,12 @@ public final class TaskPlanner {
         remaining.sort(Comparator.comparing(plan -> !plan.isUpdating()));
         remaining.forEach(plan -> isolate(plan, () -> startMissing(plan)));
         waiting.putAll(errors);
-        return new Step(command(), waiting, errors, round.nextStepIn());
+        return new Step(
+                new PlanTasks(state.taskPlans(), started, stopped, new TreeMap<>(), updates),
+                waiting,
+                pendingSlots,
+                errors,
+                round.nextStepIn());
     }
 
     private Optional<ServicePlan> read(ServiceEntry service, List<TaskEntry> tasks) {
@@ -136,7 +159,7 @@ public final class TaskPlanner {
         plan.recordFinished();
         new Scaling(plan).apply();
         new Handover(plan, plan.inspector).apply();
-        Optional<SortedMap<String, String>> rolledBack = new UpdateMonitor(plan, plan.inspector).check();
+        Optional<ServiceEntry> rolledBack = new UpdateMonitor(plan, plan.inspector).check();
         if (rolledBack.isEmpty()) {
             remaining.add(plan);
         } else if (!round.isFull()) {
@@ -150,28 +173,21 @@ public final class TaskPlanner {
         new EmptySlots(plan, plan.inspector).fill();
         new RollingUpdate(plan, plan.inspector).advance();
         if (!isFull) {
-            accept(plan, plan.updatedSettings());
+            accept(plan, plan.updated());
         }
         if (!plan.pendingReason.isEmpty()) {
             waiting.put(plan.service, plan.pendingReason);
+            pendingSlots.put(plan.service, plan.pendingSlots);
         }
     }
 
-    private void accept(ServicePlan plan, SortedMap<String, String> after) {
+    private void accept(ServicePlan plan, ServiceEntry after) {
         started.addAll(plan.started);
         stopped.addAll(plan.stopped);
-        if (!after.equals(round.state.service(plan.service).orElseThrow().settings())) {
-            settings.put(plan.service, after);
-            round.add(after);
+        ServiceEntry before = round.state.service(plan.service).orElseThrow();
+        if (!after.equals(before)) {
+            updates.add(UpdateService.ifUnchanged(before, after));
+            round.add(after.settings());
         }
-    }
-
-    private PlanTasks command() {
-        var updates = new ArrayList<UpdateService>();
-        settings.forEach((id, after) -> {
-            ServiceEntry before = round.state.service(id).orElseThrow();
-            updates.add(UpdateService.ifUnchanged(before, before.ports(), after));
-        });
-        return new PlanTasks(round.state.taskPlans(), started, stopped, new TreeMap<>(), updates);
     }
 }

@@ -6,12 +6,12 @@ import io.dunlin.cluster.scheduler.ServiceTasks.FailureAction;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Counts the failures of an update's new tasks, and pauses, rolls back or completes the update. */
@@ -19,8 +19,8 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
     /** The interval at which a task that had already failed when its update was resumed is judged again. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
-    /** Updates the status of the update. Returns the service's new settings if it must be rolled back. */
-    Optional<SortedMap<String, String>> check() {
+    /** Updates the status of the update. Returns the changed service if it must be rolled back. */
+    Optional<ServiceEntry> check() {
         if (plan.desired.isJob()) {
             return Optional.empty();
         }
@@ -46,10 +46,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     && !isRollback
                     && plan.settings.containsKey(ServiceEntry.PREVIOUS_RUN)) {
                 var rollback = new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0);
-                var settings = new TreeMap<>(ServiceTasks.rollBack(plan.updatedSettings(), rollback));
-                // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
-                settings.remove(ServiceEntry.PREVIOUS_RUN);
-                return Optional.of(settings);
+                return Optional.of(rolledBack(rollback));
             }
             plan.setProgress(new UpdateProgress(
                     isRollback ? State.ROLLBACK_PAUSED : State.PAUSED,
@@ -64,6 +61,19 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     now));
         }
         return Optional.empty();
+    }
+
+    private ServiceEntry rolledBack(UpdateProgress rollback) {
+        ServiceEntry failed = plan.updated();
+        ServiceEntry restored = ServiceVersions.rollsBackWhole(failed.settings())
+                ? ServiceTasks.revert(failed, rollback).orElseThrow()
+                : failed.settings(ServiceTasks.rollBack(failed.settings(), rollback));
+        // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
+        var settings = new TreeMap<>(restored.settings());
+        settings.remove(ServiceEntry.PREVIOUS_RUN);
+        settings.remove(ServiceEntry.PREVIOUS_CREDENTIALS);
+        ServiceVersions.forget(settings);
+        return restored.settings(settings);
     }
 
     /** A global service has no slots on nodes that are down, so it needs one verdict from a node that is up. */

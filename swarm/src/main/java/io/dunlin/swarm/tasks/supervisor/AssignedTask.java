@@ -6,7 +6,6 @@ import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.StoredCredentials;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
 import java.io.IOException;
@@ -71,9 +70,6 @@ record AssignedTask(Assignment task, List<OverlayNetwork> networks, SecretCache 
 
     @Override
     public Optional<RegistryCredentials> registryCredentials() throws IOException {
-        Optional<String> secret = StoredCredentials.secretOf(spec());
-        return secret.isEmpty()
-                ? Optional.empty()
-                : Optional.of(StoredCredentials.read(secrets.get(secret.get(), "the registry credentials")));
+        return secrets.credentials(serviceId());
     }
 }

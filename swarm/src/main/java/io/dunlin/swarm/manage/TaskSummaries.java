@@ -1,0 +1,112 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.plan.TaskCounts;
+import io.dunlin.cluster.scheduler.plan.TaskPlanner;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskResult;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the tasks of services, and asks the scheduler why some are pending. Clients poll, so the result for all services
+ * is kept until the cluster state changes. Thread-safe.
+ */
+final class TaskSummaries {
+    /** How long a result is kept at most. The reason why a task is pending also depends on the time. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+    private final Host host;
+    private final OverlayNode node;
+    private volatile @Nullable Cached cached;
+
+    /** A service's task counts, its pending slots, and the reason why they are pending. */
+    record Summary(int running, TaskCounts counts, List<Integer> pendingSlots, String waitsFor) {
+        /** The empty summary, used for services without tasks and for all services on a worker. */
+        static final Summary NONE = new Summary(0, new TaskCounts(0, 0), List.of(), "");
+    }
+
+    private record Inputs(ClusterState state, long changes, Set<String> failedPeers) {}
+
+    private record Cached(Inputs inputs, long computedAt, Map<String, Summary> byService) {}
+
+    TaskSummaries(Host host, OverlayNode node) {
+        this.host = host;
+        this.node = node;
+    }
+
+    /** Returns the names of the nodes that are down. Call it before reading the cluster state, because it takes locks. */
+    Set<String> failedPeers() {
+        return node.peers().all().stream()
+                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the summaries of at least those of the given services that have tasks, keyed by service ID. */
+    Map<String, Summary> of(ClusterState state, Collection<ServiceEntry> services, Set<String> failedPeers) {
+        var inputs = new Inputs(state, state.changes(), failedPeers);
+        Cached last = cached;
+        long now = host.nanoClock().getAsLong();
+        if (last != null && last.inputs().equals(inputs) && now - last.computedAt() < MAX_AGE.toNanos()) {
+            return last.byService();
+        }
+        // Services affect each other's placement only if they compete for resources.
+        if (services.size() < state.services().size()
+                && services.stream().noneMatch(service -> ServiceTasks.reservesResources(service.settings()))) {
+            return compute(state, services, failedPeers);
+        }
+        Map<String, Summary> all = compute(state, state.services(), failedPeers);
+        cached = new Cached(inputs, now, all);
+        return all;
+    }
+
+    private Map<String, Summary> compute(
+            ClusterState state, Collection<ServiceEntry> services, Set<String> failedPeers) {
+        Set<String> down = state.nodes().stream()
+                .filter(each -> failedPeers.contains(each.name()))
+                .map(NodeEntry::id)
+                .collect(Collectors.toSet());
+        TaskPlanner.Step step =
+                TaskPlanner.preview(state, services, down, host.clock().millis());
+        Map<String, List<TaskEntry>> byService =
+                state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
+        var summaries = new HashMap<String, Summary>();
+        for (ServiceEntry service : services) {
+            if (service.hasTasks()) {
+                List<TaskEntry> tasks = byService.getOrDefault(service.id(), List.of());
+                long running = tasks.stream()
+                        .filter(task -> isRunning(service, task) && !down.contains(task.node()))
+                        .count();
+                summaries.put(
+                        service.id(),
+                        new Summary(
+                                (int) running,
+                                TaskCounts.of(state, service, tasks, down),
+                                step.pendingSlots().getOrDefault(service.id(), List.of()),
+                                step.waiting().getOrDefault(service.id(), "")));
+            }
+        }
+        return summaries;
+    }
+
+    /** Outside a job, a task that has exited with code 0 and is not restarted counts as running, as it did in 0.2.0. */
+    private static boolean isRunning(ServiceEntry service, TaskEntry task) {
+        boolean hasSucceeded = task.phase() == TaskPhase.COMPLETE && task.currentResult() == TaskResult.COMPLETE;
+        return task.isWanted()
+                && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !ServiceTasks.isJob(service.settings()));
+    }
+}
