@@ -1,7 +1,9 @@
 package io.dunlin.engine.assembly;
 
+import io.dunlin.engine.events.EventRoutes;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Router;
+import io.dunlin.engine.logs.LogRoutes;
 import io.dunlin.engine.networks.AttachmentRoutes;
 import io.dunlin.engine.networks.NetworkRoutes;
 import io.dunlin.engine.nodes.NodeRoutes;
@@ -10,6 +12,7 @@ import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.secrets.SecretRoutes;
 import io.dunlin.engine.services.ServiceRoutes;
 import io.dunlin.engine.system.SystemRoutes;
+import io.dunlin.engine.tasks.TaskRoutes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -34,6 +37,11 @@ final class Routes implements Closeable {
         new ServiceRoutes(host).addTo(router);
 
         // Tasks, logs and events.
+        new TaskRoutes(host).addTo(router);
+        new LogRoutes(host, clock).addTo(router);
+        var events = new EventRoutes(host, engine, clock);
+        owned.add(events);
+        events.addTo(router);
 
         // Networks, secrets and configs.
         new NetworkRoutes(host, engine, clock).addTo(router);

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.events;
+
+import org.jspecify.annotations.NullMarked;

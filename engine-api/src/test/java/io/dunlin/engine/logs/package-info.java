@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.logs;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.tasks;
+
+import org.jspecify.annotations.NullMarked;
