@@ -77,7 +77,13 @@ public record SwarmAddresses(
 
     private static HostPort parse(String option, String text) {
         try {
-            return InterfaceAddress.isName(text) ? new HostPort(address(text), PORT) : TypedAddress.parse(text, PORT);
+            if (InterfaceAddress.isName(text)) {
+                return new HostPort(address(text), PORT);
+            }
+            HostPort given = TypedAddress.parse(text, PORT);
+            boolean isInterface = InterfaceAddress.isName(given.host())
+                    && InterfaceAddress.find(given.host()).isPresent();
+            return isInterface ? new HostPort(address(given.host()), given.port()) : given;
         } catch (IllegalArgumentException e) {
             throw new BadInput(option + " " + e.getMessage(), e);
         }

@@ -1,0 +1,19 @@
+package io.dunlin.daemon.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import org.junit.jupiter.api.Test;
+
+class SwarmAddressesTest {
+    @Test
+    void theListenAddressMayBeAnInterfaceWithAPort() throws IOException {
+        String loopback = NetworkInterface.getByInetAddress(InetAddress.ofLiteral("127.0.0.1"))
+                .getName();
+
+        assertThat(SwarmAddresses.choose(null, loopback + ":2378", null, null).listen())
+                .isEqualTo("127.0.0.1:2378");
+    }
+}
