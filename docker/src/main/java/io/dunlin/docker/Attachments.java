@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,6 +20,9 @@ final class Attachments {
     private final Containers containers;
     private final RandomGenerator random;
 
+    /** The names of the reservations that are being made or released. */
+    private final Set<String> pending = ConcurrentHashMap.newKeySet();
+
     Attachments(DockerState state, DockerNetworks networks, Containers containers, RandomGenerator random) {
         this.state = state;
         this.networks = networks;
@@ -27,17 +32,41 @@ final class Attachments {
 
     /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
     Attachment reserve(String network, List<IpAddress> requested) throws IOException {
-        String name = "docker-" + HexFormat.of().toHexDigits(random.nextLong());
+        String name = reservationName(network, requested);
+        if (!pending.add(name)) {
+            throw inUse(requested);
+        }
         networks.beginReservation(network);
         try {
+            if (state.find(each -> each.reservation().equals(name)).isPresent()) {
+                throw inUse(requested);
+            }
             List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
             var reserved = Attachment.reserved(name, network, addresses);
             state.put(reserved);
             return reserved;
         } finally {
+            pending.remove(name);
             networks.endReservation(network);
             networks.reportIfIdle(network);
         }
+    }
+
+    /**
+     * Returns a name for a reservation. That of a static address is always the same, because only its previous holder
+     * can get an address back during its quarantine, and a container must be able to restart.
+     */
+    private String reservationName(String network, List<IpAddress> requested) {
+        long number = requested.isEmpty()
+                ? random.nextLong()
+                : (long) network.hashCode() << Integer.SIZE
+                        | Integer.toUnsignedLong((int) requested.getFirst().low());
+        return "docker-" + HexFormat.of().toHexDigits(number);
+    }
+
+    private static IllegalStateException inUse(List<IpAddress> requested) {
+        return new IllegalStateException("address " + requested.getFirst()
+                + " is in use by another container on this host: choose another --ip");
     }
 
     /**
@@ -129,12 +158,21 @@ final class Attachments {
     /** Detaches a container and releases all resources of the attachment. */
     void remove(Attachment attachment) throws IOException {
         containers.detach(attachment);
+        pending.add(attachment.reservation());
+        try {
+            forget(attachment);
+        } finally {
+            pending.remove(attachment.reservation());
+        }
+        networks.reportIfIdle(attachment.network());
+    }
+
+    private void forget(Attachment attachment) throws IOException {
         state.remove(attachment);
         try {
             state.save();
         } finally { // release the addresses even if saving fails, for example on a full disk
             networks.overlay(attachment.network()).returnAddresses(attachment.reservation());
         }
-        networks.reportIfIdle(attachment.network());
     }
 }

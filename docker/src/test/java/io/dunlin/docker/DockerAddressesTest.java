@@ -128,6 +128,16 @@ class DockerAddressesTest {
     }
 
     @Test
+    void aStaticAddressHasTheSameHolderAfterARestartButOnlyOneContainer() throws IOException {
+        List<IpAddress> fixed = List.of(IpAddress.parse("10.5.0.5"));
+        Attachment first = attachments.reserve(ID, fixed);
+        assertThatThrownBy(() -> attachments.reserve(ID, fixed)).hasMessageContaining("10.5.0.5 is in use");
+
+        attachments.remove(first);
+        assertThat(attachments.reserve(ID, fixed)).isEqualTo(first);
+    }
+
+    @Test
     void fullDiskLeaksNeitherAddressesNorSubnets() throws IOException {
         var all = new ArrayList<IpAddress>();
         for (int i = 0; i < 5; i++) {

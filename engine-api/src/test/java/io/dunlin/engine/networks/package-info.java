@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.networks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.secrets;
+
+import org.jspecify.annotations.NullMarked;
