@@ -20,7 +20,8 @@ final class FormatOption {
     @Option(
             names = "--format",
             paramLabel = "json|table",
-            description = "Set the output format. json prints one JSON object per line. Default: table.")
+            description =
+                    "Set the output format. json prints one JSON object per line. With a Go template, Docker's CLI runs the command, if it has the same one. Default: table.")
     private @Nullable Format format;
 
     /** Returns the format, or null if the option is absent. */

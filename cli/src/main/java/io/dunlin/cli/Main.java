@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -35,10 +36,20 @@ public final class Main {
     }
 
     private static int run(PrintWriter out, PrintWriter err, Supplier<Terminal> terminal, String... arguments) {
+        var divided = DockerArguments.of(List.of(arguments));
+        if (divided.hasTemplate()) {
+            var command = new DockerCommand.Template(divided.docker());
+            return execute(new CommandLine(command), out, err, command::debug, divided.own());
+        }
         CommandLine program = OverlayNodeCommand.neededBy(arguments);
         RootCommand root = program.getCommand();
         root.terminal(terminal);
         List<String> separated = ImageArguments.separate(program.getCommandSpec(), List.of(arguments), err::println);
+        return execute(program, out, err, root::debug, separated);
+    }
+
+    private static int execute(
+            CommandLine program, PrintWriter out, PrintWriter err, BooleanSupplier debug, List<String> arguments) {
         var sections = new LinkedHashMap<>(program.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::unwrappedFooter);
         return program.setOut(out)
@@ -51,13 +62,13 @@ public final class Main {
                     return ExitCode.BAD_INPUT;
                 })
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
-                    if (root.debug()) {
+                    if (debug.getAsBoolean()) {
                         failure.printStackTrace(err);
                     }
                     err.println(OneLine.of(failure));
                     return failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
                 })
-                .execute(escapeAtFiles(separated));
+                .execute(escapeAtFiles(arguments));
     }
 
     /** Renders the examples without picocli's line wrapping, which would break commands and YAML that users paste. */

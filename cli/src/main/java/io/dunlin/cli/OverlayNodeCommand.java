@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
             GossipCommand.class,
             IpamCommand.class,
             ServiceCommand.class,
+            StackCommand.class,
             SecretCommand.class,
             ConfigCommand.class,
             SwarmCommand.class,

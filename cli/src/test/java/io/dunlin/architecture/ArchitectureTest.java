@@ -160,9 +160,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheNettyModuleUsesNetty() {
+    void onlyTheNettyModuleAndTheHttpLayerOfTheEngineApiUseNetty() {
         noClasses()
-                .that(not(resideInAPackage("io.dunlin.netty..")))
+                .that(not(resideInAnyPackage(
+                        "io.dunlin.netty..",
+                        "io.dunlin.engine.http",
+                        "io.dunlin.engine.proxy",
+                        "io.dunlin.engine.server",
+                        "io.dunlin.engine.wire")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.netty.."))
                 .check(CLASSES);

@@ -192,13 +192,20 @@ class FormatTest {
     @ParameterizedTest
     @ValueSource(strings = {"node ls", "node inspect self", "network ls", "endpoint ls", "service inspect web", "info"})
     void anUnknownFormatIsRejectedWithTheValidOnes(String command) {
-        assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), (command + " --format {{.Name}}").split(" ")))
+        assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), (command + " --format yaml").split(" ")))
                 .isEqualTo(2);
         assertThat(err.toString().lines())
                 .containsExactly("Invalid value for option '--format': expected one of [JSON, TABLE] (case-insensitive)"
-                        + " but was '{{.Name}}' (see overlay-node " + command.replaceFirst(" (self|web)$", "")
+                        + " but was 'yaml' (see overlay-node " + command.replaceFirst(" (self|web)$", "")
                         + " --help)");
         assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
+    void aTemplateIsRejectedWhereDockerHasNoSuchCommand() {
+        assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "endpoint", "ls", "--format", "{{.Name}}"))
+                .isEqualTo(2);
+        assertThat(err.toString()).contains("expected one of [JSON, TABLE]");
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class Json {
     private static final int MAX_DEPTH = 32;
 
     /** Bounds the size of a tree, which can otherwise be thirty times that of its text. */
-    private static final int MAX_TOKENS = 100_000;
+    private static final int MAX_TOKENS = 30_000;
 
     private static final ObjectMapper CLIENTS = new ObjectMapper(JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // the cache of names would outlive the request

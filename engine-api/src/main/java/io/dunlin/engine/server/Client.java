@@ -33,8 +33,13 @@ final class Client {
     /** The limit on a body that a handler reads. A config of 1 MB fits, in Base64. */
     static final int MAX_BODY_BYTES = 2 << 20;
 
-    /** The memory that a request takes once it is parsed, as a multiple of its size. */
-    private static final int EXPANSION = 8;
+    /** The memory that the text of a request takes while it is read and parsed, as a multiple of its size. */
+    private static final int EXPANSION = 4;
+
+    /** A tree of tiny JSON values is far larger than its text, until the parser's limit on tokens is reached. */
+    private static final int TREE_EXPANSION = 100;
+
+    private static final int MAX_TREE_BYTES = 4 << 20;
 
     /** A head or body up to this size is not charged to the budget, so ordinary requests never wait for memory. */
     private static final int SMALL_BYTES = 8 * 1024;
@@ -79,7 +84,8 @@ final class Client {
                 })
                 .orElse(null);
         head = next;
-        isReusable = next != null && isHttp11() && HttpUtil.isKeepAlive(next);
+        // The decoder keeps the memory of a large head for as long as the connection is open.
+        isReusable = next != null && isHttp11() && HttpUtil.isKeepAlive(next) && headBytes <= SMALL_BYTES;
         if (next != null) {
             checkFraming(next);
         }
@@ -117,7 +123,7 @@ final class Client {
     private byte[] readBody(long length) throws IOException {
         checkBodySize(length);
         if (length > SMALL_BYTES) {
-            account.reserve(length * EXPANSION);
+            account.reserve(memoryFor(length));
         }
         sendContinue();
         InputStream in = reader.body();
@@ -128,12 +134,16 @@ final class Client {
         if (start.length < SMALL_BYTES) {
             return start;
         }
-        account.reserve((long) MAX_BODY_BYTES * EXPANSION);
+        account.reserve(memoryFor(MAX_BODY_BYTES));
         byte[] rest = server.withTimeout(channel, () -> in.readNBytes(MAX_BODY_BYTES + 1 - start.length));
         checkBodySize(start.length + rest.length);
         byte[] all = Arrays.copyOf(start, start.length + rest.length);
         System.arraycopy(rest, 0, all, start.length, rest.length);
         return all;
+    }
+
+    private static long memoryFor(long bodyLength) {
+        return bodyLength * EXPANSION + Math.min(bodyLength * TREE_EXPANSION, MAX_TREE_BYTES);
     }
 
     private static void checkBodySize(long length) {

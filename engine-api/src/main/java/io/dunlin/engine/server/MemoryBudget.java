@@ -19,9 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * connections that hold memory and are stalled.
  */
 final class MemoryBudget {
-    static final long LIMIT_BYTES = 32 << 20;
+    static final long LIMIT_BYTES = 16 << 20;
 
-    private static final int SMALL_ANSWER_BYTES = 32 * 1024;
+    private static final int SMALL_ANSWER_BYTES = 16 * 1024;
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Duration EVICTION_INTERVAL = Duration.ofMillis(250);
 

@@ -2,6 +2,7 @@ package io.dunlin.engine.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObject;
@@ -26,7 +27,10 @@ public final class MessageReader {
     private static final int INITIAL_BUFFER = 2048;
 
     /** The size to which the buffer grows while a fast sender keeps it full. */
-    private static final int BULK_BUFFER = 32 * 1024;
+    private static final int BULK_BUFFER = 16 * 1024;
+
+    /** The limit on a chunk's size line or on trailers, which the decoder would allow to be as large as a head. */
+    private static final int MAX_FRAMING_BYTES = 4096;
 
     private final ReadableByteChannel channel;
     private final Decoder decoder;
@@ -146,12 +150,18 @@ public final class MessageReader {
     }
 
     private @Nullable HttpObject next() throws IOException {
+        int consumed = 0;
         while (decoded.isEmpty()) {
             int before = buffer.readableBytes();
             if (before > 0) {
                 decoder.step(buffer, decoded);
             }
-            if (decoded.isEmpty() && buffer.readableBytes() == before && !fill()) {
+            int unread = buffer.readableBytes();
+            consumed += before - unread;
+            if (isInBody && decoded.isEmpty() && unread == before && consumed + unread > MAX_FRAMING_BYTES) {
+                throw new MalformedMessageException(new CorruptedFrameException());
+            }
+            if (decoded.isEmpty() && unread == before && !fill()) {
                 if (isInBody) {
                     decoder.finish(buffer, decoded); // a response without a length ends with the connection
                 }
