@@ -32,7 +32,7 @@ public final class EngineApi implements AutoCloseable {
                 engineSocket,
                 line -> logger.log(System.Logger.Level.WARNING, line));
         this.socket = socket.toAbsolutePath();
-        this.server = EngineSocket.start(host, this.socket);
+        this.server = EngineSocket.start(host, this.socket, "the argument of EngineApi.serve");
     }
 
     /**

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * routes, Netty and Jackson are loaded when the first client connects. Thread-safe.
  */
 public final class EngineSocket implements Closeable {
-    private static final SocketFile.Purpose PURPOSE =
-            new SocketFile.Purpose("Engine API socket", "the path of the Engine API socket", "another path");
+    private static final String DAEMON_SETTING = "--engine-api, or \"engineApi\" in node.yaml";
 
     /** Docker never closes an idle connection, and some client libraries fail on a pooled one that was closed. */
     private static final Duration IDLE_TIMEOUT = Duration.ofDays(365);
@@ -41,27 +40,34 @@ public final class EngineSocket implements Closeable {
     private @Nullable ApiServer server;
     private boolean isClosed;
 
-    private EngineSocket(EngineHost host, Path path, InstantSource clock, RandomGenerator random) throws IOException {
+    private EngineSocket(EngineHost host, Path path, String setting, InstantSource clock, RandomGenerator random)
+            throws IOException {
         this.host = host;
         this.path = path;
         this.clock = clock;
         this.listener = LocalServer.start(
                 "engine-api",
                 path,
-                PURPOSE,
+                new SocketFile.Purpose("Engine API socket", setting, "another path (" + setting + ")"),
                 random,
                 ApiServer.MAX_CONNECTIONS,
                 IDLE_TIMEOUT,
                 (local, connection) -> server().serve(local, connection));
     }
 
+    /** Listens at a path that the daemon's configuration has chosen. */
+    public static EngineSocket start(EngineHost host, Path path) throws IOException {
+        return start(host, path, DAEMON_SETTING);
+    }
+
     /**
      * Listens at a path. A missing directory is created, and a socket that nothing listens on is replaced.
      *
+     * @param setting where the user can change the path, for error messages
      * @throws io.dunlin.node.local.SocketTakenException if the path is in use or cannot be created
      */
-    public static EngineSocket start(EngineHost host, Path path) throws IOException {
-        return new EngineSocket(host, path, SYSTEM_CLOCK.get(), SYSTEM_RANDOM.get());
+    public static EngineSocket start(EngineHost host, Path path, String setting) throws IOException {
+        return new EngineSocket(host, path, setting, SYSTEM_CLOCK.get(), SYSTEM_RANDOM.get());
     }
 
     private synchronized ApiServer server() throws ClosedChannelException {

@@ -26,7 +26,6 @@ final class Routes implements Closeable {
     /** What the routes own, and is closed with the server. */
     private final List<Closeable> owned = new ArrayList<>();
 
-    @SuppressWarnings("UnusedVariable")
     Routes(EngineHost host, HostEngine engine, InstantSource clock) {
         // The node and its swarm.
         new SystemRoutes(host, engine).addTo(router);

@@ -43,6 +43,11 @@ public final class Request {
         return new Request(method, target, headers, content, parameters);
     }
 
+    /** Returns the same request for another path. */
+    public Request withTarget(RequestTarget other) {
+        return new Request(method, other, headers, content, parameters);
+    }
+
     public String method() {
         return method;
     }

@@ -7,6 +7,7 @@ import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.proxy.TaskContainerNames;
 import io.dunlin.engine.wire.MalformedMessageException;
 import io.dunlin.node.local.LocalServer;
 import io.netty.handler.codec.http.HttpRequest;
@@ -71,32 +72,39 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
             client.send(failures.toResponse("a request", e));
             return;
         }
-        switch (answer(request, account)) {
+        Response response;
+        try {
+            check(request);
+            request = TaskContainerNames.resolve(request, engine);
+            response = answer(request, account);
+        } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+            response = failures.toResponse(describe(request), e);
+        }
+        switch (response) {
             case Response.Complete complete -> client.send(complete);
             case Response.Streamed streamed -> stream(client, request, streamed);
             case Response.Pass _ -> relay(client, head, request);
         }
     }
 
-    private Response answer(Request request, MemoryBudget.Account account) {
-        try {
-            if (request.header(HostEngine.FORWARDED_HEADER).isPresent()) {
-                return Response.error(508, "this socket belongs to a Dunlin node: expected that of Docker Engine");
-            }
-            checkVersion(request.version());
-            boolean isRead = request.method().equals("GET");
-            if (isRead) {
-                account.awaitRoom();
-            }
-            Response response = handler.handle(request);
-            if (response instanceof Response.Complete complete) {
-                // The answer to a change is sent in any case, since the change has been made.
-                account.charge(complete.body().length, isRead);
-            }
-            return response;
-        } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            return failures.toResponse(describe(request), e);
+    private Response answer(Request request, MemoryBudget.Account account) throws IOException {
+        boolean isRead = request.method().equals("GET");
+        if (isRead) {
+            account.awaitRoom();
         }
+        Response response = handler.handle(request);
+        if (response instanceof Response.Complete complete) {
+            // The answer to a change is sent in any case, since the change has been made.
+            account.charge(complete.body().length, isRead);
+        }
+        return response;
+    }
+
+    private void check(Request request) {
+        if (request.header(HostEngine.FORWARDED_HEADER).isPresent()) {
+            throw new ApiException(508, "this socket belongs to a Dunlin node: expected that of Docker Engine");
+        }
+        checkVersion(request.version());
     }
 
     /** Refuses versions in Docker's words, from which some clients learn the version to use. */

@@ -9,6 +9,7 @@ import io.dunlin.engine.fixture.FakeEngine;
 import io.dunlin.engine.fixture.Reply;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Response;
+import io.dunlin.engine.json.Json;
 import io.dunlin.engine.proxy.HostEngine;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -95,6 +97,26 @@ class RelayTest {
                     + "9\r\n{\"Image\":\r\n4\r\n\"a\"}\r\n0\r\n\r\n");
             assertThat(client.readReply()).hasToString("201 {\"Image\":\"a\"}");
         }
+    }
+
+    @Test
+    void findsATasksContainerByDockersNameForIt() throws IOException {
+        String task = "a".repeat(25);
+        var labels = Map.of("com.docker.swarm.service.name", "web", "com.docker.swarm.task.id", task);
+        engine.router()
+                .add(
+                        "GET",
+                        "/containers/json",
+                        request -> Response.json(
+                                200,
+                                request.anyFilters().matchesLabels("label", labels)
+                                        ? Json.array().add(Json.object().put("Id", "c1"))
+                                        : Json.array()));
+        api.post("/containers/web.1." + task + "/exec");
+        api.delete("/containers/backup.1." + task + "?force=1");
+        assertThat(engine.requests())
+                .filteredOn(line -> !line.startsWith("GET"))
+                .containsExactly("POST /containers/c1/exec", "DELETE /containers/backup.1." + task + "?force=1");
     }
 
     @Test
