@@ -83,14 +83,14 @@ final class SecretCommand extends CommandGroup {
         @Parameters(
                 index = "1",
                 paramLabel = "FILE",
-                description = "The file that contains the secret (up to 32 KiB), or - for standard input.")
+                description = "The file that contains the secret (up to 500 KiB), or - for standard input.")
         private String file = "";
 
         private byte[] content = {};
 
         @Override
         void validate() {
-            content = readContent(file, "secret", SwarmSecret.MOST_BYTES);
+            content = readContent(file, "secret", SwarmSecret.MAX_BYTES);
         }
 
         @Override

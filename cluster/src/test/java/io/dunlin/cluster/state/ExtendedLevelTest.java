@@ -75,7 +75,7 @@ class ExtendedLevelTest {
     void anExtendedReportMatchesTheGoldenBytes() {
         assertThat(HexFormat.of().formatHex(new Request("", 0, 0, 0, OPTIONAL.get(1)).toBytes()))
                 .isEqualTo("00".repeat(28) + "00000020" + "00000018" + "000000027731" + "00000001" + "0000000174" + "03"
-                        + "00000000" + "00000002" + "03" + "01" + "00000089");
+                        + "00000000" + "00000002" + "03" + "01" + "00000089" + "00000000" + "00000000");
         assertThat(List.of(List.of(Health.values()), List.of(TaskResult.values())))
                 .hasToString("[[NONE, STARTING, HEALTHY, UNHEALTHY], [NONE, SHUTDOWN, COMPLETE, FAILED, LOST]]");
     }

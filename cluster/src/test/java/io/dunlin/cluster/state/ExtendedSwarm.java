@@ -60,6 +60,7 @@ final class ExtendedSwarm {
         assertThat(reloaded.history()).isEqualTo(state.history());
         assertThat(List.copyOf(reloaded.tasks())).isEqualTo(List.copyOf(state.tasks()));
         assertThat(List.copyOf(reloaded.services())).isEqualTo(List.copyOf(state.services()));
+        assertThat(reloaded.toBytes()).isEqualTo(state.toBytes());
         assertThat(reloaded.capacities()).isEqualTo(state.capacities());
         assertThat(reloaded.secrets().all()).isEqualTo(state.secrets().all());
         return outcome;

@@ -25,13 +25,17 @@ final class Commits {
 
     /** Works like {@link #commit}, but returns a rejection of the command instead of throwing. */
     static Outcome propose(ClusterStore manager, Command command) throws IOException {
+        validate(manager, command);
+        requireAccepted(manager.raiseLevel(command.minLevel()));
+        return manager.change(command);
+    }
+
+    static void validate(ClusterStore manager, Command command) throws IOException {
         Optional<String> violation = manager.read(state -> CommandValidator.violation(state, command))
                 .or(() -> CommandValidator.unreadable(command));
         if (violation.isPresent()) {
             throw new IllegalArgumentException(violation.get());
         }
-        requireAccepted(manager.raiseLevel(command.minLevel()));
-        return manager.change(command);
     }
 
     /**

@@ -187,7 +187,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
         if (!isForced) {
             requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         }
-        return change(manager, entry, before -> new Command.SetRole(before.id(), role), after -> after.role() == role);
+        return change(manager, entry.id(), new Command.SetRole(entry.id(), role), after -> after.role() == role);
     }
 
     private void requireQuorum(ClusterStore manager, NodeEntry entry, Role role, String verb) throws IOException {
@@ -201,19 +201,21 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
     SwarmMember setAvailability(String name, Availability availability) throws IOException {
         ClusterStore manager = member.requireManager();
         var desired = io.dunlin.cluster.state.Availability.valueOf(availability.name());
+        NodeEntry before = find(manager, name);
         return change(
                 manager,
-                find(manager, name),
-                before -> new Command.SetNode(before.id(), desired, new TreeMap<>(before.labels())),
+                before.id(),
+                new Command.SetNode(before.id(), desired, new TreeMap<>(before.labels())),
                 after -> after.availability() == desired);
     }
 
     SwarmMember setLabels(String name, Map<String, String> labels) throws IOException {
         ClusterStore manager = member.requireManager();
+        NodeEntry before = find(manager, name);
         return change(
                 manager,
-                find(manager, name),
-                before -> new Command.SetNode(before.id(), before.availability(), new TreeMap<>(labels)),
+                before.id(),
+                new Command.SetNode(before.id(), before.availability(), new TreeMap<>(labels)),
                 after -> after.labels().equals(labels));
     }
 
@@ -231,29 +233,31 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
         requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         var settings = new Command.SetNode(
                 id, io.dunlin.cluster.state.Availability.valueOf(availability.name()), new TreeMap<>(labels));
+        Command last = new Command.UpdateNode(id, expectedIndex, role, settings.availability(), settings.labels());
         if (!isAtomic) {
-            Commits.commit(manager, settings);
+            // The role is more likely to be rejected, so it comes first. But a node that has demoted itself can send no
+            // more.
+            Commits.validate(manager, settings);
+            boolean isLeaving = id.equals(member.node())
+                    && manager.read(state -> select(state, each -> each.role() == Role.MANAGER))
+                                    .size()
+                            > 1;
+            Commits.commit(manager, isLeaving ? settings : new Command.SetRole(id, role));
+            last = isLeaving ? new Command.SetRole(id, role) : settings;
         }
         return change(
                 manager,
-                entry,
-                _ -> isAtomic
-                        ? new Command.UpdateNode(id, expectedIndex, role, settings.availability(), settings.labels())
-                        : new Command.SetRole(id, role),
+                id,
+                last,
                 after -> after.role() == role
                         && after.availability() == settings.availability()
                         && after.labels().equals(labels));
     }
 
-    /** Builds a node update command from the node's current record in the cluster state. */
-    private interface Change {
-        Command of(NodeEntry before);
-    }
-
-    private SwarmMember change(ClusterStore manager, NodeEntry before, Change change, Predicate<NodeEntry> isDone)
+    private SwarmMember change(ClusterStore manager, String id, Command command, Predicate<NodeEntry> isDone)
             throws IOException {
-        Commits.commit(manager, change.of(before));
-        return describe(manager, manager.find(state -> state.node(before.id()).filter(isDone)));
+        Commits.commit(manager, command);
+        return describe(manager, manager.find(state -> state.node(id).filter(isDone)));
     }
 
     SwarmMember remove(String name, boolean isForced) throws IOException {

@@ -24,10 +24,12 @@ public final class SecretRequests {
      *
      * @param data the content in Base64 (RFC 4648)
      */
-    @Operation(name = "create-secret", kind = COMMAND)
+    @Operation(name = CreateSecret.NAME, kind = COMMAND)
     public record CreateSecret(
             @JsonProperty(required = true) String secret,
             @Confidential @JsonProperty(required = true) String data) implements Request<SecretsReply> {
+        public static final String NAME = "create-secret";
+
         /** Returns a string representation that omits the secret's content. */
         @Override
         public String toString() {
