@@ -23,6 +23,9 @@ record TaskStatus(String desired, String state, String message, String error) {
 
     private static final Pattern EXIT = Pattern.compile("^(?:ended with )?exit code (-?[0-9]+)");
 
+    /** The end of a message that is not true of a task that has been stopped. */
+    private static final Pattern RESTARTING = Pattern.compile("; restarting in [0-9]+ ms$");
+
     /**
      * Maps a task's status.
      *
@@ -61,7 +64,9 @@ record TaskStatus(String desired, String state, String message, String error) {
 
     /** Uses Docker's words for an exit code, because scripts search for them. */
     private static String error(SwarmTask task) {
-        return EXIT.matcher(task.why())
+        String why =
+                task.isWanted() ? task.why() : RESTARTING.matcher(task.why()).replaceFirst("");
+        return EXIT.matcher(why)
                 .replaceFirst(exit -> exit.group(1).equals("0") ? "task: exit (0)" : "task: non-zero exit ($1)");
     }
 

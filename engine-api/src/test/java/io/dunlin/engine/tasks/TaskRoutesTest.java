@@ -225,6 +225,11 @@ class TaskRoutesTest {
         JsonNode task = awaitStates(CURRENT, "running/failed").getFirst();
         assertThat(task.at("/Status/Err").asText()).startsWith("task: non-zero exit (3)");
         assertThat(task.at("/Status/ContainerStatus/ExitCode").asInt()).isEqualTo(3);
+
+        api.swarm().updateService(null, "web", web -> web.tasks(image("fixed")));
+        awaitStates(CURRENT, RUNNING);
+        assertThat(texts(awaitStates(WEB, RUNNING, "shutdown/failed"), "/Status/Err"))
+                .containsExactly("", "task: non-zero exit (3)");
     }
 
     @Test

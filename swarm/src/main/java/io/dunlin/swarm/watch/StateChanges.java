@@ -1,6 +1,5 @@
 package io.dunlin.swarm.watch;
 
-import io.dunlin.cluster.scheduler.Progress;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
@@ -8,6 +7,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
 import io.dunlin.swarm.TaskSpec;
@@ -96,7 +96,7 @@ final class StateChanges implements Consumer<ClusterState> {
             if (!updateState(after).isEmpty()) {
                 differences.add("updatestate", updateState(before), updateState(after));
             }
-            if (differences.attributes().isEmpty() && isSameDefinition(before, after)) {
+            if (differences.attributes().isEmpty() && ServiceVersions.haveSameDefinition(before, after)) {
                 return; // Only the scheduler's bookkeeping has changed.
             }
             // A global service has no replica count, and counts as 0 in a swarm without nodes.
@@ -110,12 +110,6 @@ final class StateChanges implements Consumer<ClusterState> {
         }
         ServiceEntry service = latest(change);
         report(SwarmEvent.Type.SERVICE, change, service.id(), service.name(), differences.attributes());
-    }
-
-    private static boolean isSameDefinition(ServiceEntry before, ServiceEntry after) {
-        return before.hasVip() == after.hasVip()
-                && before.ports().equals(after.ports())
-                && Progress.omit(before.settings()).equals(Progress.omit(after.settings()));
     }
 
     private static String updateState(ServiceEntry service) {
