@@ -186,12 +186,18 @@
             <configuration>
               <outputFile>${project.basedir}/target/overlay-node.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
-              <!-- Only Bouncy Castle is minimized, to a quarter of its size. The other libraries load classes by
-                   name and are included whole. -->
+              <!-- Only Bouncy Castle and Netty are minimized, to less than half of their size. The other libraries
+                   load classes by name and are included whole. -->
               <minimizeJar>true</minimizeJar>
               <filters>
                 <filter>
-                  <artifact>io.*:*</artifact>
+                  <artifact>io.dunlin:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.microraft:*</artifact>
                   <includes>
                     <include>**</include>
                   </includes>
@@ -249,6 +255,8 @@
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/services/reactor.blockhound.*</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                   </excludes>
                 </filter>
