@@ -12,6 +12,7 @@ rehearse() {
 node: first
 dataPath: {address: $address, mtu: 1500}
 control: $directory/control.sock
+engineApi: $directory/docker.sock
 gossip: {}
 networks:
   - name: backend
