@@ -48,6 +48,8 @@ final class JoinedNetwork {
     /** The aliases that have been applied, keyed by service name. */
     private final Map<String, List<String>> aliases = new HashMap<>();
 
+    private boolean wasRetained;
+
     JoinedNetwork(OverlayNetwork network, ReconcileLoop loop, Consumer<String> log) {
         this.network = network;
         this.loop = loop;
@@ -222,6 +224,13 @@ final class JoinedNetwork {
         } catch (IllegalStateException e) { // the address pool is exhausted, which may be temporary
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** Records that a change has left the network in place only because it is in use. Returns true the first time. */
+    boolean markRetained() {
+        boolean isFirst = !wasRetained;
+        wasRetained = true;
+        return isFirst;
     }
 
     OverlayNetwork network() {

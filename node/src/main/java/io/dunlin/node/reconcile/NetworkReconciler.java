@@ -248,8 +248,10 @@ public final class NetworkReconciler {
                         .network(network.name())
                         .orElse(network.endpoints(List.of()));
                 result = result.with(retained.origin(network.origin()));
-                log.accept("network " + network.name() + " is retained: " + user.get() + " need"
-                        + (user.get().endsWith("s") ? "" : "s") + " it");
+                if (joined(network).markRetained()) {
+                    log.accept("network " + network.name() + " is retained: " + user.get() + " need"
+                            + (user.get().endsWith("s") ? "" : "s") + " it");
+                }
             }
         }
         return result;

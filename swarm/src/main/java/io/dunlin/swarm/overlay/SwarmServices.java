@@ -6,12 +6,14 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.OfferedService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -37,6 +39,12 @@ public final class SwarmServices implements AutoCloseable {
     private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
     private final Consumer<Assignments> listener = this::onAssignments;
     private final Thread thread;
+
+    /**
+     * The services of the last update, keyed by their entries. Each change of a task delivers all services again, and
+     * parsing their settings would dominate its cost.
+     */
+    private volatile Map<ServiceEntry, ServiceSpec> parsed = Map.of();
 
     /**
      * Starts delivering updates.
@@ -99,7 +107,8 @@ public final class SwarmServices implements AutoCloseable {
     }
 
     /** @param skipped receives the reason for each service that cannot be read */
-    private static Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
+    private Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
+        var specs = new HashMap<ServiceEntry, ServiceSpec>();
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         Map<String, List<OfferedService>> byId = new HashMap<>();
         for (NetworkEntry network : view.networks()) {
@@ -111,19 +120,27 @@ public final class SwarmServices implements AutoCloseable {
             for (ServiceEntry.Attachment attachment : service.attachments()) {
                 List<OfferedService> offered = byId.get(attachment.network());
                 if (offered != null) {
-                    offered(service, attachment, skipped).ifPresent(offered::add);
+                    offered(service, attachment, specs, skipped).ifPresent(offered::add);
                 }
             }
         }
+        parsed = specs;
         return byNetwork;
     }
 
     /** Returns a service as it appears in one of its networks. Only its own network carries its published ports. */
-    private static Optional<OfferedService> offered(
-            ServiceEntry service, ServiceEntry.Attachment attachment, Map<String, String> skipped) {
+    private Optional<OfferedService> offered(
+            ServiceEntry service,
+            ServiceEntry.Attachment attachment,
+            Map<ServiceEntry, ServiceSpec> specs,
+            Map<String, String> skipped) {
         try {
+            ServiceEntry inNetwork = service.attachments(List.of(attachment));
+            ServiceSpec spec =
+                    Objects.requireNonNullElseGet(parsed.get(inNetwork), () -> ServiceSettings.spec(inNetwork));
+            specs.put(inNetwork, spec);
             return Optional.of(new OfferedService(
-                    ServiceSettings.spec(service.attachments(List.of(attachment))),
+                    spec,
                     attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of(),
                     attachment.aliases()));
         } catch (RuntimeException e) {
