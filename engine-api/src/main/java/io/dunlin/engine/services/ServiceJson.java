@@ -17,6 +17,7 @@ import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Instant;
 
 /** Renders Docker's {@code Service} object. */
 final class ServiceJson {
@@ -36,8 +37,11 @@ final class ServiceJson {
         service.update().ifPresent(update -> json.set("UpdateStatus", update(update)));
         if (service.replicas().isJob()) {
             ObjectNode job = json.putObject("JobStatus");
-            job.putObject("JobIteration").put("Index", 0);
-            job.put("LastExecution", DockerTime.format(revision.updated()));
+            job.putObject("JobIteration")
+                    .put(
+                            "Index",
+                            service.tasksChanged().map(Instant::toEpochMilli).orElse(0L));
+            job.put("LastExecution", DockerTime.format(service.tasksChanged().orElse(revision.created())));
         }
         return json;
     }

@@ -33,6 +33,7 @@ public final class ServiceRoutes {
     private static final int MAX_GENERATED_NAME = 40;
 
     private final EngineHost host;
+    private final RenderedServices rendered = new RenderedServices();
 
     /** Makes the check for a free name and the creation one step. The swarm checks names only within a network. */
     private final ReentrantLock creation = new ReentrantLock();
@@ -53,12 +54,13 @@ public final class ServiceRoutes {
         Swarm swarm = host.manager();
         Filters filters = request.filters("id", "name", "label", "mode", "runtime");
         List<SwarmService> services = swarm.services();
+        rendered.retain(services);
         SpecWriter writer = SpecWriter.of(swarm);
         boolean hasStatus = request.flag("status");
         ArrayNode answer = Json.array();
         for (SwarmService service : services) {
             if (matches(filters, service)) {
-                ObjectNode json = ServiceJson.render(service, writer, false);
+                ObjectNode json = rendered.get(service, writer);
                 answer.add(hasStatus ? json.set("ServiceStatus", ServiceJson.status(service)) : json);
             }
         }

@@ -67,6 +67,9 @@ public final class SpecWriter {
     public ObjectNode specWithDefaults(ServiceDefinition service) {
         Rendering out = rendering(service, spec(service));
         subjects.forEach(subject -> subject.insertDefaults(out));
+        for (String object : List.of("ContainerSpec/DNSConfig", "Resources", "Placement")) {
+            out.spec().withObject("/TaskTemplate/" + object);
+        }
         return SpecSchema.canonical(out.spec());
     }
 

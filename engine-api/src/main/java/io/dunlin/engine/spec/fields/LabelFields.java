@@ -1,7 +1,6 @@
 package io.dunlin.engine.spec.fields;
 
 import io.dunlin.engine.json.Json;
-import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -11,7 +10,6 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,16 +38,8 @@ public final class LabelFields implements Subject {
     private static final String TIMEOUT = "health.timeout";
     private static final String RETRIES = "health.retries";
 
-    /** The names of the components of {@link FlowTimeouts}, in order. */
-    private static final List<String> FLOW_TIMEOUTS = Stream.of(
-                    "established", "opening", "half-closed", "closed", "udp", "echo")
-            .map(name -> "timeout." + name)
-            .toList();
-
-    private static final List<String> NAMES = Stream.concat(
-                    Stream.of(STRATEGY, PREFER_LOCAL, PORTS, VIP, HEALTH, INTERVAL, TIMEOUT, RETRIES),
-                    FLOW_TIMEOUTS.stream())
-            .toList();
+    private static final List<String> NAMES =
+            List.of(STRATEGY, PREFER_LOCAL, PORTS, VIP, HEALTH, INTERVAL, TIMEOUT, RETRIES);
 
     @Override
     public void write(Rendering out) {
@@ -89,11 +79,6 @@ public final class LabelFields implements Subject {
                 labels.put(PREFIX + RETRIES, Integer.toString(health.retries()));
             }
         }
-        List<Duration> timeouts = components(spec.timeouts());
-        List<Duration> defaults = components(FlowTimeouts.DEFAULT);
-        for (int i = 0; i < timeouts.size(); i++) {
-            put(labels, FLOW_TIMEOUTS.get(i), timeouts.get(i), defaults.get(i));
-        }
         PortLabels.write(service, labels);
         return labels;
     }
@@ -102,10 +87,6 @@ public final class LabelFields implements Subject {
         if (!value.equals(usual)) {
             labels.put(PREFIX + name, TaskOption.RESTART_DELAY.format(value));
         }
-    }
-
-    private static List<Duration> components(FlowTimeouts all) {
-        return List.of(all.established(), all.opening(), all.halfClosed(), all.closed(), all.udp(), all.echo());
     }
 
     @Override
@@ -137,21 +118,8 @@ public final class LabelFields implements Subject {
                 value(settings, PORTS, text -> list(text, ServicePort::parse)).orElse(List.of()),
                 value(settings, STRATEGY, Strategy::parse).orElse(Strategy.ROUND_ROBIN),
                 value(settings, PREFER_LOCAL, LabelFields::flag).orElse(false),
-                timeouts(settings),
+                before.timeouts(),
                 health(settings));
-    }
-
-    private static FlowTimeouts timeouts(Map<String, String> settings) {
-        var all = new ArrayList<>(components(FlowTimeouts.DEFAULT));
-        FlowTimeouts timeouts = FlowTimeouts.DEFAULT;
-        for (String name : FLOW_TIMEOUTS) {
-            timeouts = value(settings, name, text -> {
-                        all.set(FLOW_TIMEOUTS.indexOf(name), duration(text));
-                        return new FlowTimeouts(all.get(0), all.get(1), all.get(2), all.get(3), all.get(4), all.get(5));
-                    })
-                    .orElse(timeouts);
-        }
-        return timeouts;
     }
 
     private static @Nullable HealthCheck health(Map<String, String> settings) {

@@ -10,6 +10,7 @@ import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,12 @@ final class MountFields implements Subject {
 
     private static void read(Draft draft, JsonNode mounts) {
         List<String> shortBefore = draft.tasks().mounts();
+        // Docker's format cannot tell a tmpfs mode of 0 from none.
+        var existingMounts = new HashMap<TaskMount, TaskMount>();
+        draft.tasks().all(TaskOption.MOUNT).stream()
+                .filter(mount -> mount.tmpfsMode().orElse(-1) == 0)
+                .forEach(mount ->
+                        existingMounts.put(TaskMount.parse(mount.toString().replace(",tmpfs-mode=0", "")), mount));
         var shortMounts = new ArrayList<String>();
         var others = new ArrayList<TaskMount>();
         var targets = new HashSet<String>();
@@ -87,7 +94,7 @@ final class MountFields implements Subject {
                     .filter(each -> canBeShort && (each.equals(text) || each.equals(text + ":rw")))
                     .findFirst();
             if (existing.isEmpty() && !json.at("/BindOptions/CreateMountpoint").asBoolean()) {
-                others.add(mount);
+                others.add(existingMounts.getOrDefault(mount, mount));
             } else if (canBeShort) {
                 shortMounts.add(existing.orElse(text));
             } else {
