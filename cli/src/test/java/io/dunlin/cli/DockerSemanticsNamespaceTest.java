@@ -57,8 +57,8 @@ class DockerSemanticsNamespaceTest {
 
             // This loop would notice a moment without isolation while the node reattaches the containers.
             String loop = "while :; do busybox ping -i 0.01 " + address + "; sleep 0.01; done >/dev/shm/seen";
-host.docker("exec", "--detach", proxy, "sh", "-c", loop);
-host.killNode();
+            host.docker("exec", "--detach", proxy, "sh", "-c", loop);
+            host.killNode();
             host.startSwarmNode("is ready");
             check(host, proxy, address);
             assertThat(exec(host, proxy, "cat /dev/shm/seen")).contains("PING").doesNotContain("bytes from");

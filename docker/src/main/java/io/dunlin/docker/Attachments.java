@@ -1,5 +1,7 @@
 package io.dunlin.docker;
 
+
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -19,6 +21,7 @@ final class Attachments {
     private final DockerNetworks networks;
     private final Containers containers;
     private final RandomGenerator random;
+    private final SpareAddresses spares = new SpareAddresses();
 
     /** The names of the reservations that are being made or released. */
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
@@ -32,7 +35,8 @@ final class Attachments {
 
     /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
     Attachment reserve(String network, List<IpAddress> requested) throws IOException {
-        String name = reservationName(network, requested);
+        Optional<String> spare = requested.isEmpty() ? state.network(network).flatMap(known -> spares.take(known.name())) : Optional.empty();
+String name = spare.orElseGet(() -> reservationName(network, requested));
         if (!pending.add(name)) {
             throw inUse(requested);
         }
@@ -41,7 +45,8 @@ final class Attachments {
             if (state.find(each -> each.reservation().equals(name)).isPresent()) {
                 throw inUse(requested);
             }
-            List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
+            // A spare reservation exists already, so its addresses are returned without a request to the cluster.
+List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
             var reserved = Attachment.reserved(name, network, addresses);
             state.put(reserved);
             return reserved;
@@ -51,6 +56,14 @@ final class Attachments {
             networks.reportIfIdle(network);
         }
     }
+
+
+
+/** See {@link DockerPlugin#expectContainer}. */
+Runnable expect(OverlayNetwork network) throws IOException {
+spares.begin(network, reservationName("", List.of()));
+return () -> spares.finish(network);
+}
 
     /**
      * Returns a name for a reservation. That of a static address is always the same, because only its previous holder

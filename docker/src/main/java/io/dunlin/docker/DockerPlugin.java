@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.node.OverlayNetwork;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,6 +33,7 @@ public final class DockerPlugin implements AutoCloseable {
     private final DockerNetworks networks;
     private final ContainerRestorer restorer;
     private final Containers containers;
+private final Attachments attachments;
     private final ContainerDns dns;
     private final OrphanCleaner cleaner;
     private final DockerState state;
@@ -64,7 +66,7 @@ public final class DockerPlugin implements AutoCloseable {
         this.dns = new ContainerDns(System::nanoTime, forwarding::bypassesNode, lines);
         this.containers = new Containers(state, networks, engine, dns, lines);
         this.restorer = new ContainerRestorer(state, networks, containers, engine, lines);
-        var attachments = new Attachments(state, networks, containers, random);
+        this.attachments = new Attachments(state, networks, containers, random);
         this.cleaner = new OrphanCleaner(state, networks, attachments, restorer, engine, lines);
         this.network = new NetworkDriver(networks, attachments);
         this.ipam = new IpamDriver(networks, attachments, random);
@@ -87,6 +89,16 @@ public final class DockerPlugin implements AutoCloseable {
         }
         return call.startsWith(IPAM) ? ipam.handle(call.substring(IPAM.length()), request) : Optional.empty();
     }
+
+    /**
+     * Allocates the addresses for a container that is about to start in a network. This is optional, and lets several
+     * containers start sooner, because Docker requests their addresses one after another.
+     *
+     * @return an action to run once, when the container has started or failed to. It releases unused addresses
+     * @throws IllegalStateException if the network has no free address
+     * @throws IOException if the addresses cannot be allocated at the moment
+     */
+    public Runnable expectContainer(OverlayNetwork network) throws IOException { return attachments.expect(network); }
 
     /**
      * Returns one human-readable line for each unresolved container problem. For example, if a container cannot resolve

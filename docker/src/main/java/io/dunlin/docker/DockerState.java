@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -32,8 +33,16 @@ final class DockerState {
 
     private final PrivateFile file;
 
-    // guarded by this
-    private boolean isClosed;
+    /** The number of calls to {@link #save}. */
+private final AtomicLong requests = new AtomicLong();
+
+/** Guards the file and the next two fields. It is acquired before this object's lock. */
+private final Object fileLock = new Object();
+
+private long savedRequests;
+private boolean isClosed;
+
+// guarded by this
     private final Map<String, DockerNetwork> networks = new LinkedHashMap<>();
     private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // keyed by address reservation name
 
@@ -108,24 +117,31 @@ final class DockerState {
     }
 
     /** Disables further writes to the state file, so that its contents are preserved for the node's next start. */
-    synchronized void close() {
-        isClosed = true;
-    }
+    void close() { synchronized (fileLock) { isClosed = true; } }
 
     /**
      * Writes the state file. Attachments that are not yet connected to a container are omitted: if the node stops at
-     * that stage, Docker restarts their setup from the beginning.
+     * that stage, Docker restarts their setup from the beginning. Callers that wait for the file share one write, and do not
+     * block access to the state in memory.
      */
-    synchronized void save() throws IOException {
-        if (isClosed) {
-            return;
-        }
+    void save() throws IOException {
+long own = requests.incrementAndGet();
+synchronized (fileLock) {
+if (!isClosed && savedRequests < own) {
+long covered = requests.get();
+file.write(JSON.writeValueAsBytes(toJson()));
+savedRequests = covered;
+}
+}
+}
+
+private synchronized ObjectNode toJson() {
         ObjectNode json = JSON.createObjectNode().put("version", VERSION);
         ArrayNode all = json.putArray("networks");
         networks.values().forEach(each -> all.add(each.toJson()));
         ArrayNode joined = json.putArray("attachments");
         Collection<Attachment> values = attachments.values();
         values.stream().filter(Attachment::isJoined).forEach(each -> joined.add(each.toJson()));
-        file.write(JSON.writeValueAsBytes(json));
+        return json;
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.node.OverlayNetwork;
+import java.util.ArrayList;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -56,7 +58,8 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     private volatile Optional<Path> engineApi = Optional.empty();
 
     private volatile Consumer<String> log = _ -> {};
-    private @Nullable HostEngine found; // guarded by this
+    private volatile @Nullable DockerPlugin plugin;
+private @Nullable HostEngine found; // guarded by this
 
     /**
      * Creates a runner that uses the container engine at {@code docker.sock} or {@code podman/podman.sock} in the given
@@ -104,7 +107,8 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             return () -> {};
         }
         DockerPlugin driver = DockerDriver.start(reconciler, participation, directory, state, log);
-        node.health().include(() -> FailureLog.asProblems(driver.troubles()));
+        plugin = driver;
+node.health().include(() -> FailureLog.asProblems(driver.troubles()));
         return driver::close;
     }
 
@@ -194,11 +198,16 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
                     host.finished().discard(container);
                 }
             }
-            return new ContainerLaunch(host, task, run).start(log);
-        } catch (IOException e) {
-            throw unlessInterrupted(e);
-        }
-    }
+            return launch(host, task, run); } catch (IOException e) { throw unlessInterrupted(e); } }
+
+private RunningTask launch(HostEngine host, TaskOrder task, int run) throws IOException {
+DockerPlugin driver = host.api().isPodman() ? null : plugin;
+var reservations = new ArrayList<Runnable>();
+try {
+if (driver != null) { for (OverlayNetwork network : task.networks()) { reservations.add(driver.expectContainer(network)); } }
+return new ContainerLaunch(host, task, run).start(log);
+} finally { reservations.forEach(Runnable::run); }
+}
 
     /** Returns the exception, unless an interrupt caused it by closing the connection to the engine. */
     private static IOException unlessInterrupted(IOException e) throws InterruptedException {

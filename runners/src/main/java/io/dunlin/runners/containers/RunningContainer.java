@@ -47,7 +47,8 @@ final class RunningContainer implements RunningTask {
         this.link = link;
         this.healthCheck = healthCheck;
         this.probe = new HealthProbe(host.api(), container);
-        if (state.isRunning()) {
+        var _ = ended.whenComplete((_, _) -> host.apiMounts().forget(container));
+if (state.isRunning()) {
             Thread.ofVirtual().name("dunlin-container").start(this::await);
         } else {
             ended.complete(state.exitCode());
@@ -117,7 +118,7 @@ final class RunningContainer implements RunningTask {
 
     @Override
     public void end(Duration grace) throws IOException {
-        host.apiMounts().forget(container);
+        
         try {
             host.finished().retire(container, grace);
         } catch (DaemonUnreachableException e) {
