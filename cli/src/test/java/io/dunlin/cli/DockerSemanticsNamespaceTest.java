@@ -92,6 +92,11 @@ class DockerSemanticsNamespaceTest {
         var command = new ArrayList<>(List.of(words.split(" ", -1)));
         command.add(script);
         host.overlay(command.toArray(String[]::new));
+        await(
+                host::logTail,
+                () -> host.run("docker", "-H", "unix://" + SOCKET, "service", "ls")
+                        .output()
+                        .matches("(?s).*\\b" + name + " [^\\n]* 1/1 .*"));
     }
 
     private static String container(DockerHost host, String service) {
@@ -112,7 +117,7 @@ class DockerSemanticsNamespaceTest {
         String published = "http://" + host.address() + ":8080/";
         await(
                 host::logTail,
-                () -> exec(host, proxy, "wget -T2 -qO- " + published).equals("web"));
+                () -> exec(host, proxy, "timeout 3 wget -qO- " + published).equals("web"));
         assertThat(host.run("curl", "-sm10", "http://127.0.0.1:8080/").output()).isEqualTo("web\n");
         assertThat(exec(host, proxy, "wget -qO- http://" + OUTSIDE + ":8000/")).isEqualTo("outside");
         assertThat(exec(host, proxy, "timeout 1 wget -qO- http://" + web + "/")).doesNotContain("web");

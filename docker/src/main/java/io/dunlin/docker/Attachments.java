@@ -1,6 +1,5 @@
 package io.dunlin.docker;
 
-
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -35,8 +34,10 @@ final class Attachments {
 
     /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
     Attachment reserve(String network, List<IpAddress> requested) throws IOException {
-        Optional<String> spare = requested.isEmpty() ? state.network(network).flatMap(known -> spares.take(known.name())) : Optional.empty();
-String name = spare.orElseGet(() -> reservationName(network, requested));
+        Optional<String> spare = requested.isEmpty()
+                ? state.network(network).flatMap(known -> spares.take(known.name()))
+                : Optional.empty();
+        String name = spare.orElseGet(() -> reservationName(network, requested));
         if (!pending.add(name)) {
             throw inUse(requested);
         }
@@ -46,7 +47,7 @@ String name = spare.orElseGet(() -> reservationName(network, requested));
                 throw inUse(requested);
             }
             // A spare reservation exists already, so its addresses are returned without a request to the cluster.
-List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
+            List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
             var reserved = Attachment.reserved(name, network, addresses);
             state.put(reserved);
             return reserved;
@@ -57,13 +58,11 @@ List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, req
         }
     }
 
-
-
-/** See {@link DockerPlugin#expectContainer}. */
-Runnable expect(OverlayNetwork network) throws IOException {
-spares.begin(network, reservationName("", List.of()));
-return () -> spares.finish(network);
-}
+    /** See {@link DockerPlugin#expectContainer}. */
+    Runnable expect(OverlayNetwork network) throws IOException {
+        spares.begin(network, reservationName("", List.of()));
+        return () -> spares.finish(network);
+    }
 
     /**
      * Returns a name for a reservation. That of a static address is always the same, because only its previous holder

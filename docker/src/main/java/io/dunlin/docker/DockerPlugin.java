@@ -1,6 +1,5 @@
 package io.dunlin.docker;
 
-import io.dunlin.node.OverlayNetwork;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class DockerPlugin implements AutoCloseable {
     private final DockerNetworks networks;
     private final ContainerRestorer restorer;
     private final Containers containers;
-private final Attachments attachments;
+    private final Attachments attachments;
     private final ContainerDns dns;
     private final OrphanCleaner cleaner;
     private final DockerState state;
@@ -98,7 +98,9 @@ private final Attachments attachments;
      * @throws IllegalStateException if the network has no free address
      * @throws IOException if the addresses cannot be allocated at the moment
      */
-    public Runnable expectContainer(OverlayNetwork network) throws IOException { return attachments.expect(network); }
+    public Runnable expectContainer(OverlayNetwork network) throws IOException {
+        return attachments.expect(network);
+    }
 
     /**
      * Returns one human-readable line for each unresolved container problem. For example, if a container cannot resolve

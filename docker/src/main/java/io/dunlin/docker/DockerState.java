@@ -1,6 +1,5 @@
 package io.dunlin.docker;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -15,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -34,15 +34,15 @@ final class DockerState {
     private final PrivateFile file;
 
     /** The number of calls to {@link #save}. */
-private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong requests = new AtomicLong();
 
-/** Guards the file and the next two fields. It is acquired before this object's lock. */
-private final Object fileLock = new Object();
+    /** Guards the file and the next two fields. It is acquired before this object's lock. */
+    private final Object fileLock = new Object();
 
-private long savedRequests;
-private boolean isClosed;
+    private long savedRequests;
+    private boolean isClosed;
 
-// guarded by this
+    // guarded by this
     private final Map<String, DockerNetwork> networks = new LinkedHashMap<>();
     private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // keyed by address reservation name
 
@@ -117,7 +117,11 @@ private boolean isClosed;
     }
 
     /** Disables further writes to the state file, so that its contents are preserved for the node's next start. */
-    void close() { synchronized (fileLock) { isClosed = true; } }
+    void close() {
+        synchronized (fileLock) {
+            isClosed = true;
+        }
+    }
 
     /**
      * Writes the state file. Attachments that are not yet connected to a container are omitted: if the node stops at
@@ -125,17 +129,17 @@ private boolean isClosed;
      * block access to the state in memory.
      */
     void save() throws IOException {
-long own = requests.incrementAndGet();
-synchronized (fileLock) {
-if (!isClosed && savedRequests < own) {
-long covered = requests.get();
-file.write(JSON.writeValueAsBytes(toJson()));
-savedRequests = covered;
-}
-}
-}
+        long own = requests.incrementAndGet();
+        synchronized (fileLock) {
+            if (!isClosed && savedRequests < own) {
+                long covered = requests.get();
+                file.write(JSON.writeValueAsBytes(toJson()));
+                savedRequests = covered;
+            }
+        }
+    }
 
-private synchronized ObjectNode toJson() {
+    private synchronized ObjectNode toJson() {
         ObjectNode json = JSON.createObjectNode().put("version", VERSION);
         ArrayNode all = json.putArray("networks");
         networks.values().forEach(each -> all.add(each.toJson()));

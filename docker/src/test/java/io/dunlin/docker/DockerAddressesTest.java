@@ -138,19 +138,21 @@ class DockerAddressesTest {
     }
 
     @Test
-void addressesForStartingContainersAreUsedOrReleased() throws IOException {
-var starts = new ArrayList<Runnable>();
-for (int i = 0; i < 5; i++) { starts.add(attachments.expect(networks.overlay(ID))); }
-assertThatThrownBy(() -> attachments.expect(networks.overlay(ID))).isInstanceOf(IllegalStateException.class);
-var all = new ArrayList<>(List.of(reserve(), reserve())); // The subnet has only the spares left.
+    void addressesForStartingContainersAreUsedOrReleased() throws IOException {
+        var starts = new ArrayList<Runnable>();
+        for (int i = 0; i < 5; i++) {
+            starts.add(attachments.expect(networks.overlay(ID)));
+        }
+        assertThatThrownBy(() -> attachments.expect(networks.overlay(ID))).isInstanceOf(IllegalStateException.class);
+        var all = new ArrayList<>(List.of(reserve(), reserve())); // The subnet has only the spares left.
 
-starts.forEach(Runnable::run);
-all.addAll(List.of(reserve(), reserve(), reserve()));
-assertThat(all).doesNotHaveDuplicates();
-assertThatThrownBy(this::reserve).isInstanceOf(IllegalStateException.class);
-}
+        starts.forEach(Runnable::run);
+        all.addAll(List.of(reserve(), reserve(), reserve()));
+        assertThat(all).doesNotHaveDuplicates();
+        assertThatThrownBy(this::reserve).isInstanceOf(IllegalStateException.class);
+    }
 
-@Test
+    @Test
     void fullDiskLeaksNeitherAddressesNorSubnets() throws IOException {
         var all = new ArrayList<IpAddress>();
         for (int i = 0; i < 5; i++) {

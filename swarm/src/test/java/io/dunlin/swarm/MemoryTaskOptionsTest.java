@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -73,6 +74,11 @@ class MemoryTaskOptionsTest {
         @Override
         public String endpoint() {
             return order.name();
+        }
+
+        @Override
+        public Optional<String> containerId() {
+            return Optional.of("c0ffee");
         }
 
         @Override
@@ -172,6 +178,8 @@ class MemoryTaskOptionsTest {
                         .set(TaskOption.HEALTH_START_PERIOD, Duration.ofHours(1))
                         .set(TaskOption.RESTART_DELAY, Duration.ofHours(1))));
         awaitBackends(Readiness.STARTING);
+        await(() -> task().containerId().equals("c0ffee")
+                && task().addresses().keySet().size() == NETWORKS.size());
         assertThat(request(back, "tasks.web")).isEqualTo("A=b");
         assertThatThrownBy(() -> request(front, "web")).isInstanceOf(IOException.class);
 

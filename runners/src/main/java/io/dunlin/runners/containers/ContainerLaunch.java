@@ -1,6 +1,8 @@
 package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.Images;
@@ -12,6 +14,7 @@ import io.dunlin.swarm.TaskOrder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +25,14 @@ import java.util.function.Consumer;
 final class ContainerLaunch {
     private final HostEngine host;
     private final TaskEngine engine;
+    private final Optional<DockerPlugin> driver;
     private final TaskOrder task;
     private final int run;
     private final Deque<Closeable> undo = new ArrayDeque<>();
 
-    ContainerLaunch(HostEngine host, TaskOrder task, int run) {
+    /** Prepares a launch. The driver is the one through which Docker attaches the container, if the node runs it. */
+    ContainerLaunch(HostEngine host, Optional<DockerPlugin> driver, TaskOrder task, int run) {
+        this.driver = driver;
         this.host = host;
         this.engine = host.api();
         this.task = task;
@@ -96,10 +102,25 @@ final class ContainerLaunch {
                 new Images(engine).healthCheck(state(container).image());
         Wiring.Link link = OwnDnsLink.around(host.wiring().attach(container, task), task);
         undo.push(link::close);
-        engine.start(container);
+        startWithAddresses(container);
         ContainerState state = state(container);
         host.apiMounts().follow(container, state.pid(), task.spec(), apiSocket);
         return new RunningContainer(host, container, state, link, check);
+    }
+
+    /** Starts the container. Its addresses are allocated first, so that tasks do not wait for each other in Docker. */
+    private void startWithAddresses(Container container) throws IOException {
+        var reservations = new ArrayList<Runnable>();
+        try {
+            if (driver.isPresent()) {
+                for (OverlayNetwork network : task.networks()) {
+                    reservations.add(driver.get().expectContainer(network));
+                }
+            }
+            engine.start(container);
+        } finally {
+            reservations.forEach(Runnable::run);
+        }
     }
 
     private ContainerState state(Container container) throws IOException {

@@ -1,7 +1,5 @@
 package io.dunlin.runners.containers;
 
-import io.dunlin.node.OverlayNetwork;
-import java.util.ArrayList;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -59,7 +57,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     private volatile Consumer<String> log = _ -> {};
     private volatile @Nullable DockerPlugin plugin;
-private @Nullable HostEngine found; // guarded by this
+    private @Nullable HostEngine found; // guarded by this
 
     /**
      * Creates a runner that uses the container engine at {@code docker.sock} or {@code podman/podman.sock} in the given
@@ -108,7 +106,7 @@ private @Nullable HostEngine found; // guarded by this
         }
         DockerPlugin driver = DockerDriver.start(reconciler, participation, directory, state, log);
         plugin = driver;
-node.health().include(() -> FailureLog.asProblems(driver.troubles()));
+        node.health().include(() -> FailureLog.asProblems(driver.troubles()));
         return driver::close;
     }
 
@@ -198,16 +196,12 @@ node.health().include(() -> FailureLog.asProblems(driver.troubles()));
                     host.finished().discard(container);
                 }
             }
-            return launch(host, task, run); } catch (IOException e) { throw unlessInterrupted(e); } }
-
-private RunningTask launch(HostEngine host, TaskOrder task, int run) throws IOException {
-DockerPlugin driver = host.api().isPodman() ? null : plugin;
-var reservations = new ArrayList<Runnable>();
-try {
-if (driver != null) { for (OverlayNetwork network : task.networks()) { reservations.add(driver.expectContainer(network)); } }
-return new ContainerLaunch(host, task, run).start(log);
-} finally { reservations.forEach(Runnable::run); }
-}
+            return new ContainerLaunch(host, Optional.ofNullable(host.api().isPodman() ? null : plugin), task, run)
+                    .start(log);
+        } catch (IOException e) {
+            throw unlessInterrupted(e);
+        }
+    }
 
     /** Returns the exception, unless an interrupt caused it by closing the connection to the engine. */
     private static IOException unlessInterrupted(IOException e) throws InterruptedException {

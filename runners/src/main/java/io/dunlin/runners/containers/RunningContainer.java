@@ -48,7 +48,7 @@ final class RunningContainer implements RunningTask {
         this.healthCheck = healthCheck;
         this.probe = new HealthProbe(host.api(), container);
         var _ = ended.whenComplete((_, _) -> host.apiMounts().forget(container));
-if (state.isRunning()) {
+        if (state.isRunning()) {
             Thread.ofVirtual().name("dunlin-container").start(this::await);
         } else {
             ended.complete(state.exitCode());
@@ -118,7 +118,7 @@ if (state.isRunning()) {
 
     @Override
     public void end(Duration grace) throws IOException {
-        
+
         try {
             host.finished().retire(container, grace);
         } catch (DaemonUnreachableException e) {

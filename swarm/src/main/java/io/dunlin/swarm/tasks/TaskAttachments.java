@@ -4,6 +4,7 @@ import io.dunlin.lb.Readiness;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,9 @@ public interface TaskAttachments {
 
     /** Sends one TCP or UDP probe to the task in the service's own network. Thread-safe. */
     boolean probe(HealthCheck check) throws IOException;
+
+    /** Returns the addresses of the endpoints that have been registered for the current run. */
+    List<IpAddress> addresses();
 
     /** Returns whether another task of the service accepts connections on one of the given TCP ports. */
     boolean isServedByOthers(List<Integer> ports);

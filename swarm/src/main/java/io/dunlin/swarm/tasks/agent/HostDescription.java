@@ -27,7 +27,12 @@ public final class HostDescription {
 
     static NodeDescription of(String hostname, SortedMap<String, String> engineLabels) {
         return new NodeDescription(
-                hostname, os(System.getProperty("os.name")), architecture(System.getProperty("os.arch")), engineLabels);
+                        hostname,
+                        os(System.getProperty("os.name")),
+                        architecture(System.getProperty("os.arch")),
+                        engineLabels)
+                .version(Objects.requireNonNullElse(
+                        HostDescription.class.getPackage().getImplementationVersion(), ""));
     }
 
     /** Converts the JVM's name of an operating system to Go's. */

@@ -10,6 +10,7 @@ import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Attaches a task to the overlay networks of a running node. */
 final class OverlayAttachments implements TaskAttachments {
@@ -138,6 +140,14 @@ final class OverlayAttachments implements TaskAttachments {
             throw new IOException("the task is not attached to its network");
         }
         return backend.network().services().probe(backend.name(), check);
+    }
+
+    @Override
+    public List<IpAddress> addresses() {
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(backends.get(name)))
+                .flatMap(backend -> backend.endpoint().spec().addresses().stream())
+                .toList();
     }
 
     @Override

@@ -113,6 +113,7 @@ final class TaskRun {
     RunResult watch() throws InterruptedException {
         Wakeup wakeup = context.wakeup();
         var _ = ended.whenComplete((_, _) -> wakeup.wake());
+        updateLocation(); // The task may have exited already.
         try (var health = new TaskHealth(
                 context.spec(),
                 task,
@@ -153,6 +154,7 @@ final class TaskRun {
         hasListened |= scan.isListening();
         Optional<String> unattached = hasAttached ? Optional.empty() : register(Readiness.STARTING);
         hasAttached = unattached.isEmpty();
+        updateLocation();
         if (hasAttached && (hasListened || isStartPeriodOver())) {
             health.setPortCheck(ports.check(), hasServed, context.attachments()::probe);
         }
@@ -175,6 +177,12 @@ final class TaskRun {
             return STEADY_POLL_INTERVAL;
         }
         return hasRunFor(SLOW_START) ? SLOW_POLL_INTERVAL : POLL_INTERVAL;
+    }
+
+    private void updateLocation() {
+        context.status()
+                .setLocation(
+                        task.containerId().orElse(""), context.attachments().addresses());
     }
 
     private Optional<String> register(Readiness readiness) {
@@ -222,7 +230,7 @@ final class TaskRun {
         context.status().report(TaskPhase.RUNNING, text);
     }
 
-    /** Reports a slow start. Nothing is reported at first, so that an adopted task stays in its earlier phase. */
+    /** Reports a slow start. An adopted task is not reported at first, so that it stays in its earlier phase. */
     private void reportWaiting(String obstacle, TaskHealth.Verdict verdict, Duration verdictTime) {
         if (hasServed || hasRunFor(START_TIMEOUT.plus(verdictTime))) {
             context.status().report(TaskPhase.FAILED, obstacle);
@@ -230,6 +238,8 @@ final class TaskRun {
             // A probe's output may differ each time, and every report is a Raft log entry. Show it only on failure.
             boolean hidesOutput = obstacle.startsWith(AWAITING_HEALTH) && !verdict.isUnknown();
             context.status().report(TaskPhase.STARTING, hidesOutput ? AWAITING_HEALTH : obstacle);
+        } else if (!isAdopted) {
+            context.status().report(TaskPhase.STARTING, ""); // This publishes the container and its addresses.
         }
     }
 

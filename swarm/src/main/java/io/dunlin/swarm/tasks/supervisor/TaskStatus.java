@@ -3,7 +3,11 @@ package io.dunlin.swarm.tasks.supervisor;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.ipam.Address;
+import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.swarm.tasks.TaskReports;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
 import java.util.OptionalInt;
 
 /** The status of one task, which is reported to the managers whenever it changes. Thread-safe. */
@@ -15,6 +19,8 @@ final class TaskStatus {
     private int failures;
     private Health health = Health.NONE;
     private OptionalInt exitCode = OptionalInt.empty();
+    private String containerId = "";
+    private List<Address> addresses = List.of();
     private Report last = new Report(TaskPhase.ASSIGNED, "", TaskDetails.NONE);
 
     private record Report(TaskPhase phase, String text, TaskDetails details) {}
@@ -40,6 +46,12 @@ final class TaskStatus {
         exitCode = code;
     }
 
+    /** Sets the container and the addresses of the current run for the following reports. */
+    synchronized void setLocation(String container, List<IpAddress> all) {
+        containerId = container;
+        addresses = all.stream().map(IpamAddresses::address).toList();
+    }
+
     synchronized void countFailure() {
         failures = Math.clamp(failures + 1L, 0, Integer.MAX_VALUE);
     }
@@ -47,7 +59,7 @@ final class TaskStatus {
     /** Reports a phase. A task that is stopping never becomes active again, and a complete one can only end. */
     synchronized void report(TaskPhase phase, String text) {
         boolean isActive = phase == TaskPhase.STARTING || phase == TaskPhase.RUNNING || phase == TaskPhase.FAILED;
-        var next = new Report(phase, text, new TaskDetails(failures, health, exitCode));
+        var next = new Report(phase, text, new TaskDetails(failures, health, exitCode, containerId, addresses));
         boolean isAllowed = switch (last.phase()) {
             case ASSIGNED, STARTING, RUNNING, FAILED -> true;
             case ENDING -> !isActive;

@@ -26,6 +26,7 @@ import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -171,6 +172,11 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     private final class Attachments implements TaskAttachments {
+        @Override
+        public List<IpAddress> addresses() {
+            return List.of();
+        }
+
         @Override
         public boolean isServedByOthers(List<Integer> ports) {
             return isServedByOthers;

@@ -14,6 +14,7 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.TaskAttachments;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -287,6 +288,11 @@ final class SimulatedHost {
     }
 
     private static final class NoNetwork implements TaskAttachments {
+        @Override
+        public List<IpAddress> addresses() {
+            return List.of();
+        }
+
         @Override
         public boolean isServedByOthers(List<Integer> ports) {
             return false;
