@@ -463,6 +463,7 @@ class ArchitectureTest {
                         "io.dunlin.daemon..",
                         "io.dunlin.runners..",
                         "io.dunlin.docker..",
+                        "io.dunlin.engine..",
                         "io.dunlin.gossip..",
                         "io.dunlin.ipam..",
                         "io.dunlin.ipsec..",

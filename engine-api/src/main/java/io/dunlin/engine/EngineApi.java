@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Whoever can open the socket controls the swarm and the host's container engine, so only its owner may. A missing
+ * <p>A client of the socket controls the swarm and the host's container engine, so only its owner may open it. A missing
  * directory is created, and a socket that nothing listens on is replaced. Thread-safe.
  */
 public final class EngineApi implements AutoCloseable {

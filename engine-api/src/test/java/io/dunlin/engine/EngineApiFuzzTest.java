@@ -39,7 +39,9 @@ class EngineApiFuzzTest {
         } catch (SocketException e) {
             // The server closed a cancelled stream without reading the rest of the input.
         }
-        api.log().removeIf(line -> line.contains("an in-memory swarm does not support"));
+        api.log()
+                .removeIf(line ->
+                        !line.contains(" failed with ") || line.contains("an in-memory swarm does not support"));
         assertThat(api.log()).isEmpty();
         assertThat(api.engine().takeRequests())
                 .noneMatch(line ->

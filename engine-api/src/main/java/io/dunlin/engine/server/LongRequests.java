@@ -8,7 +8,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that may last indefinitely: streams, and whatever is relayed to the host's engine. Thread-safe. */
+/** The requests that may last indefinitely: streams, and requests that are relayed to the host's engine. Thread-safe. */
 final class LongRequests {
     static final int LIMIT = 1024;
 
@@ -37,7 +37,7 @@ final class LongRequests {
                         + "; close some, and try again");
     }
 
-    /** Cancels all requests, and admits no more. */
+    /** Cancels all requests, and refuses new ones. */
     synchronized void close() {
         isClosed = true;
         List.copyOf(open).forEach(Slot::cancel);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The head is sent with a canonical path and a version that the engine supports.
  *   <li>A second thread sends the body while the connection's thread relays the answer, since either can be endless.
- *   <li>If the answer hijacks the connection, both threads go on to copy raw bytes, and each passes on the end of its
+ *   <li>If the answer hijacks the connection, both threads then copy raw bytes, and each passes on the end of its
  *       direction separately.
  * </ol>
  *
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * which has not been routed.
  */
 final class Relay {
-    /** What {@code docker inspect} tries before the swarm's objects. It goes on only after a 404. */
+    /** What {@code docker inspect} tries before the swarm's objects. It continues only after a 404. */
     private static final Pattern INSPECTION = Pattern.compile("/(containers|images|plugins)/.+/json|/volumes/.+");
 
     private final Client client;

@@ -295,7 +295,7 @@ class RelayTest {
     }
 
     @Test
-    void withoutAnEngineTheErrorSaysSoAndInspectGoesOn() throws IOException {
+    void withoutAnEngineTheErrorSaysSoAndInspectContinues() throws IOException {
         engine.close();
         assertThat(api.engine().isPresent()).isFalse();
         assertThat(api.get("/v1.44/containers/json").expect(503).message())
