@@ -92,6 +92,14 @@ class NetworkRoutesTest {
     }
 
     @Test
+    void theFirstNetworkOfASwarmCanBeCreatedAgainWithItsSubnet() throws IOException {
+        String subnet = "'IPAM':{'Config':[{'Subnet':'10.20.0.0/24'}]}";
+        create("fixed", subnet).expect(201);
+        api.delete("/networks/fixed").expect(204);
+        create("fixed", subnet).expect(201);
+    }
+
+    @Test
     void whatCannotBeHonoredIsRefused() throws IOException {
         Map<String, String> refusals = Map.of(
                 "'IPAM':{'Driver':'infoblox'}", "IPAM.Driver",
