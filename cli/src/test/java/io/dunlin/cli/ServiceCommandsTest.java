@@ -9,6 +9,7 @@ import io.dunlin.cli.MemoryCommands.Result;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.StoredConfig;
+import io.dunlin.swarm.SwarmSecret;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
@@ -251,6 +252,12 @@ class ServiceCommandsTest {
         assertThat(node.run("service create --name huge -e A=" + "x".repeat(70_000) + " box")
                         .err())
                 .contains("the request is too large: the maximum is 65536 bytes");
+    }
+
+    @Test
+    void theLargestSecretIsStored() throws IOException {
+        node.ok("secret create big " + Files.write(directory.resolve("big"), new byte[SwarmSecret.MAX_BYTES]));
+        assertThat(node.swarm().secrets()).extracting(SwarmSecret::name).containsExactly("big");
     }
 
     @Test

@@ -108,6 +108,10 @@ public final class ServiceSettings {
         return service.settings(settings).hasVip(mode == Service.Mode.VIP && isReachable);
     }
 
+    static String json(ServiceEntry service) {
+        return service.settings().getOrDefault(SPEC, "{}");
+    }
+
     /** Works like {@link #spec}, but returns the endpoint mode that the user chose even if the virtual IP is omitted. */
     public static ServiceSpec requestedSpec(ServiceEntry service) {
         return spec(service.settings().containsKey(OMITS_VIP) ? service.hasVip(true) : service);
@@ -121,7 +125,7 @@ public final class ServiceSettings {
     public static ServiceSpec spec(ServiceEntry service) {
         try {
             ObjectNode json = JSON.createObjectNode();
-            if (JSON.readTree(service.settings().getOrDefault(SPEC, "{}")) instanceof ObjectNode stored) {
+            if (JSON.readTree(json(service)) instanceof ObjectNode stored) {
                 json.setAll(stored);
             }
             // The fields of the ServiceEntry override the stored JSON, because the managers allocate virtual IPs after

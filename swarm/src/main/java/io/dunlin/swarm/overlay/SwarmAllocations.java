@@ -41,7 +41,7 @@ final class SwarmAllocations implements Allocations {
         /** The services by name. A value is empty if this version cannot read the service's settings. */
         final Map<String, Optional<ServiceSpec>> services = new HashMap<>();
 
-        Network(NetworkEntry network, NetworkAllocations allocations, List<ServiceEntry> networkServices) {
+        Network(NetworkEntry network, NetworkAllocations allocations) {
             isAttachable = network.isAttachable();
             for (NetworkAllocations.Entry entry : allocations.entries()) {
                 entry.addresses().forEach(address -> owners.put(IpamAddresses.ip(address), entry.node()));
@@ -51,45 +51,49 @@ final class SwarmAllocations implements Allocations {
                                 .map(SwarmAllocations::lowerCase)
                                 .collect(Collectors.toSet()));
             }
-            for (ServiceEntry service : networkServices) {
-                service.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
-                services.put(lowerCase(service.name()), spec(service));
+        }
+
+        void add(ServiceEntry service, ServiceEntry.Attachment attachment, ServiceSpecCache specs) {
+            attachment.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
+            try {
+                services.put(lowerCase(service.name()), Optional.of(specs.get(service, attachment)));
+            } catch (IllegalStateException _) {
+                services.put(lowerCase(service.name()), Optional.empty()); // SwarmServices reports the error.
             }
         }
     }
 
     private SwarmAllocations() {}
 
-    static Allocations of(Optional<Assignments> assignments) {
+    static Allocations of(Optional<Assignments> assignments, ServiceSpecCache specs) {
         return assignments
-                .flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all)))
+                .flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all, specs)))
                 .orElseGet(SwarmAllocations::new);
     }
 
-    private static SwarmAllocations of(NodeView view, List<NetworkAllocations> all) {
+    private static SwarmAllocations of(NodeView view, List<NetworkAllocations> all, ServiceSpecCache specs) {
         Map<String, NetworkEntry> networks =
                 view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
-        Map<String, List<ServiceEntry>> services = view.services().stream()
-                .flatMap(service -> service.attachments().stream().map(each -> service.attachments(List.of(each))))
-                .collect(Collectors.groupingBy(ServiceEntry::network));
         var indexed = new SwarmAllocations();
+        var byId = new HashMap<String, Network>();
         for (NetworkAllocations allocations : all) {
-            NetworkEntry network = networks.get(allocations.network());
-            if (network != null) {
-                indexed.byVni.put(
-                        network.vni(),
-                        new Network(network, allocations, services.getOrDefault(network.id(), List.of())));
+            NetworkEntry entry = networks.get(allocations.network());
+            if (entry != null) {
+                var network = new Network(entry, allocations);
+                indexed.byVni.put(entry.vni(), network);
+                byId.put(entry.id(), network);
+            }
+        }
+        specs.trim(view);
+        for (ServiceEntry service : view.services()) {
+            for (ServiceEntry.Attachment attachment : service.attachments()) {
+                Network network = byId.get(attachment.network());
+                if (network != null) {
+                    network.add(service, attachment, specs);
+                }
             }
         }
         return indexed;
-    }
-
-    private static Optional<ServiceSpec> spec(ServiceEntry service) {
-        try {
-            return Optional.of(ServiceSettings.spec(service));
-        } catch (IllegalStateException e) {
-            return Optional.empty(); // SwarmServices reports the error
-        }
     }
 
     private static String lowerCase(String name) {

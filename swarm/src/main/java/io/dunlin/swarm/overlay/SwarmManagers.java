@@ -31,6 +31,7 @@ public final class SwarmManagers implements Managers {
 
     private final ClusterMember membership;
     private final Host host;
+    private final ServiceSpecCache specs = new ServiceSpecCache();
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable Thread keyRotator;
 
@@ -53,7 +54,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Allocations allocations() {
-        return SwarmAllocations.of(membership.assignments());
+        return SwarmAllocations.of(membership.assignments(), specs);
     }
 
     @Override

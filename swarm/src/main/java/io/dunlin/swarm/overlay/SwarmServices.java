@@ -6,14 +6,12 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.OfferedService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -38,13 +36,8 @@ public final class SwarmServices implements AutoCloseable {
     private final FailureLog unreadable;
     private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
     private final Consumer<Assignments> listener = this::onAssignments;
+    private final ServiceSpecCache specs = new ServiceSpecCache();
     private final Thread thread;
-
-    /**
-     * The services of the last update, keyed by their entries. Each change of a task delivers all services again, and
-     * parsing their settings would dominate its cost.
-     */
-    private volatile Map<ServiceEntry, ServiceSpec> parsed = Map.of();
 
     /**
      * Starts delivering updates.
@@ -108,7 +101,7 @@ public final class SwarmServices implements AutoCloseable {
 
     /** @param skipped receives the reason for each service that cannot be read */
     private Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
-        var specs = new HashMap<ServiceEntry, ServiceSpec>();
+        specs.trim(view);
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         Map<String, List<OfferedService>> byId = new HashMap<>();
         for (NetworkEntry network : view.networks()) {
@@ -120,27 +113,19 @@ public final class SwarmServices implements AutoCloseable {
             for (ServiceEntry.Attachment attachment : service.attachments()) {
                 List<OfferedService> offered = byId.get(attachment.network());
                 if (offered != null) {
-                    offered(service, attachment, specs, skipped).ifPresent(offered::add);
+                    offered(service, attachment, skipped).ifPresent(offered::add);
                 }
             }
         }
-        parsed = specs;
         return byNetwork;
     }
 
     /** Returns a service as it appears in one of its networks. Only its own network carries its published ports. */
     private Optional<OfferedService> offered(
-            ServiceEntry service,
-            ServiceEntry.Attachment attachment,
-            Map<ServiceEntry, ServiceSpec> specs,
-            Map<String, String> skipped) {
+            ServiceEntry service, ServiceEntry.Attachment attachment, Map<String, String> skipped) {
         try {
-            ServiceEntry inNetwork = service.attachments(List.of(attachment));
-            ServiceSpec spec =
-                    Objects.requireNonNullElseGet(parsed.get(inNetwork), () -> ServiceSettings.spec(inNetwork));
-            specs.put(inNetwork, spec);
             return Optional.of(new OfferedService(
-                    spec,
+                    specs.get(service, attachment),
                     attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of(),
                     attachment.aliases()));
         } catch (RuntimeException e) {

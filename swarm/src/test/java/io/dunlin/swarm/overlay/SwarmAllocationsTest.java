@@ -47,7 +47,7 @@ class SwarmAllocationsTest {
     }
 
     private Allocations allocations() {
-        return SwarmAllocations.of(observer.assignments());
+        return SwarmAllocations.of(observer.assignments(), new ServiceSpecCache());
     }
 
     @BeforeEach
