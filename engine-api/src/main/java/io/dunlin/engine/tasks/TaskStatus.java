@@ -21,6 +21,8 @@ record TaskStatus(String desired, String state, String message, String error) {
     private static final String FAILED = "failed";
     private static final String STARTED = "started";
 
+    // Scripts search for Docker's words for these two errors.
+    private static final Pattern UNPLACED = Pattern.compile("^[0-9]+ of [0-9]+ tasks have no suitable node: (.*)");
     private static final Pattern EXIT = Pattern.compile("^(?:ended with )?exit code (-?[0-9]+)");
 
     /** The end of a message that is not true of a task that has been stopped. */
@@ -35,7 +37,11 @@ record TaskStatus(String desired, String state, String message, String error) {
         boolean isJob = service.filter(each -> each.replicas().isJob()).isPresent();
         String goal = isJob ? COMPLETE : RUNNING;
         if (task.isPending()) {
-            return new TaskStatus(goal, "pending", "pending task scheduling", task.why());
+            return new TaskStatus(
+                    goal,
+                    "pending",
+                    "pending task scheduling",
+                    UNPLACED.matcher(task.why()).replaceFirst("no suitable node ($1)"));
         }
         if (task.result().isPresent()) {
             return switch (task.result().get()) {
@@ -62,7 +68,6 @@ record TaskStatus(String desired, String state, String message, String error) {
         };
     }
 
-    /** Uses Docker's words for an exit code, because scripts search for them. */
     private static String error(SwarmTask task) {
         String why =
                 task.isWanted() ? task.why() : RESTARTING.matcher(task.why()).replaceFirst("");

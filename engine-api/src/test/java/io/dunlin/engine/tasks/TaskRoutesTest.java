@@ -207,7 +207,7 @@ class TaskRoutesTest {
         List<JsonNode> tasks = awaitStates(CURRENT, "running/pending", RUNNING);
         JsonNode pending =
                 tasks.stream().filter(task -> !task.has("NodeID")).findFirst().orElseThrow();
-        assertThat(pending.at("/Status/Err").asText()).contains("no suitable node");
+        assertThat(pending.at("/Status/Err").asText()).matches("no suitable node \\(1 .+\\)");
         assertThat(texts(tasks, "/Slot")).containsExactly("1", "2");
         api.get("/tasks/" + pending.path("ID").asText()).expect(200);
     }
@@ -270,7 +270,11 @@ class TaskRoutesTest {
         } finally {
             stops.complete(null);
         }
-        assertThat(texts(awaitStates(CURRENT, complete, complete), "/ID"))
-                .doesNotContainAnyElementsOf(texts(first, "/ID"));
+        List<JsonNode> third = awaitStates(CURRENT, complete, complete);
+        assertThat(texts(third, "/ID")).doesNotContainAnyElementsOf(texts(first, "/ID"));
+        assertThat(third)
+                .extracting(task -> task.path("JobIteration"))
+                .containsOnly(api.get("/services/web").json().at("/JobStatus/JobIteration"))
+                .doesNotContain(first.getFirst().path("JobIteration"));
     }
 }
