@@ -69,6 +69,7 @@ final class DockerHost implements AutoCloseable {
                         "unshare",
                         "--mount",
                         "--pid",
+                        "--uts",
                         "--fork",
                         "--kill-child",
                         "--mount-proc",
@@ -105,7 +106,8 @@ final class DockerHost implements AutoCloseable {
     }
 
     private List<String> inside(List<String> command) {
-        var all = new ArrayList<>(List.of("nsenter", "--target", String.valueOf(initPid), "--net", "--mount", "--pid"));
+        var all = new ArrayList<>(
+                List.of("nsenter", "--target", String.valueOf(initPid), "--net", "--mount", "--pid", "--uts"));
         all.addAll(command);
         return all;
     }
@@ -237,9 +239,9 @@ final class DockerHost implements AutoCloseable {
         startDaemon(List.of("dockerd", "--live-restore"));
     }
 
-    /** Starts a Docker daemon that can enter swarm mode, which excludes live restore. Its node gets the host's name. */
+    /** Starts a Docker daemon that can enter swarm mode, which excludes live restore. */
     void startSwarmDaemon() {
-        startDaemon(List.of("unshare", "--uts", "sh", "-c", "hostname h" + number + " && exec dockerd \"$@\"", "sh"));
+        startDaemon(List.of("dockerd"));
     }
 
     private void startDaemon(List<String> program) {

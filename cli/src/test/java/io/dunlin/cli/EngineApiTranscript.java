@@ -30,6 +30,8 @@ final class EngineApiTranscript {
 
     private static final List<Placeholder> PLACEHOLDERS = List.of(
             new Placeholder("\\s+", " "),
+            // Docker repeats the status of its internal gRPC call in front of many errors.
+            new Placeholder("rpc error: code = \\w+ desc = ", ""),
             new Placeholder("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}", "<token>"),
             new Placeholder("(?<=Issuer ?Public ?Key(: | = \")|Issuer ?Subject(: | = \"))[\\w+/=]+", "<base64>"),
             new Placeholder("\\b[0-9a-f]{64}\\b", "<container>"),

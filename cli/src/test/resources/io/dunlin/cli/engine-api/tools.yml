@@ -1,4 +1,5 @@
-# The stack of EngineApiToolsNamespaceTest. No registry is available, so Traefik is mounted into the busybox image.
+# The stack of EngineApiToolsNamespaceTest. No registry is available, so Traefik is mounted into the busybox image,
+# together with the dynamic loader that it needs.
 version: "3.8"
 
 services:
@@ -16,6 +17,7 @@ services:
     networks: [public]
     volumes:
       - ${TRAEFIK}:/traefik:ro
+      - ${LOADER}:${LOADER}:ro
       - /var/run/docker.sock:/var/run/docker.sock:ro
     deploy:
       placement:
