@@ -8,7 +8,6 @@ import io.dunlin.engine.json.Json;
 import io.dunlin.engine.spec.SpecWriter;
 import io.dunlin.engine.spec.fields.References;
 import io.dunlin.node.PublishedPort;
-import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmNetwork;
@@ -44,21 +43,6 @@ final class ServiceJson {
             job.put("LastExecution", DockerTime.format(service.tasksChanged().orElse(revision.created())));
         }
         return json;
-    }
-
-    /** Returns the task counts. For a job, Docker reports how many tasks should run at a time. */
-    static ObjectNode status(SwarmService service) {
-        Replicas replicas = service.replicas();
-        int completed = service.completed();
-        int desired = switch (replicas.mode()) {
-            case REPLICATED, GLOBAL -> service.desired();
-            case REPLICATED_JOB -> replicas.maxConcurrent() == 0 ? replicas.count() : replicas.maxConcurrent();
-            case GLOBAL_JOB -> Math.max(0, service.desired() - completed);
-        };
-        return Json.object()
-                .put("RunningTasks", service.running())
-                .put("DesiredTasks", desired)
-                .put("CompletedTasks", completed);
     }
 
     private static ObjectNode endpoint(SwarmService service, JsonNode spec, References references) {

@@ -1,6 +1,5 @@
 package io.dunlin.engine.services;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.ApiException;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,7 +33,7 @@ public final class ServiceRoutes {
     private static final int MAX_GENERATED_NAME = 40;
 
     private final EngineHost host;
-    private final RenderedServices rendered = new RenderedServices();
+    private final ServiceList list = new ServiceList();
 
     /** Makes the check for a free name and the creation one step. The swarm checks names only within a network. */
     private final ReentrantLock creation = new ReentrantLock();
@@ -54,17 +54,9 @@ public final class ServiceRoutes {
         Swarm swarm = host.manager();
         Filters filters = request.filters("id", "name", "label", "mode", "runtime");
         List<SwarmService> services = swarm.services();
-        rendered.retain(services);
-        SpecWriter writer = SpecWriter.of(swarm);
-        boolean hasStatus = request.flag("status");
-        ArrayNode answer = Json.array();
-        for (SwarmService service : services) {
-            if (matches(filters, service)) {
-                ObjectNode json = rendered.get(service, writer);
-                answer.add(hasStatus ? json.set("ServiceStatus", ServiceJson.status(service)) : json);
-            }
-        }
-        return Response.json(OK, answer);
+        byte[] body =
+                list.serialize(services, each -> matches(filters, each), SpecWriter.of(swarm), request.flag("status"));
+        return new Response.Complete(OK, Map.of("Content-Type", "application/json"), body);
     }
 
     private static boolean matches(Filters filters, SwarmService service) {
