@@ -65,6 +65,7 @@ class ArchitectureTest {
             "Endpoint",
             "EndpointNames",
             "EndpointRoutes",
+            "IsolatedEndpoints",
             "LocalBackends",
             "NodeKeyAdapter",
             "NetworkEgress",
