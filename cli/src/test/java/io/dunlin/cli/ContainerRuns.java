@@ -91,6 +91,9 @@ final class ContainerRuns {
                 .hasMessageContaining("is set by the node");
         assertThatThrownBy(() -> runner.start(order("bad", "true", "mount type=bind,source=/run/missing,target=/m")))
                 .hasMessageContaining("/run/missing");
+        assertThatThrownBy(() -> runner.start(order(
+                        "bad", "true", "engine-api true", "mount type=bind,source=/var/run/docker.sock,target=/s")))
+                .hasMessageContaining("this node does not serve the Engine API");
         assertThatThrownBy(() -> runner.start(order("bad", "true", "sysctl vm.swappiness=1")))
                 .hasMessageContaining("vm.swappiness");
         assertThatThrownBy(() -> runner.start(order("bad", "true", "entrypoint nowhere")))

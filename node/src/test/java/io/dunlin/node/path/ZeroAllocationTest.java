@@ -21,6 +21,7 @@ import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
@@ -30,6 +31,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -276,6 +278,46 @@ class ZeroAllocationTest {
                     .isOne();
             assertThat(bench.counters.get(DropReason.SERVICE_UNAVAILABLE)).isPositive();
             assertThat(bench.counters.get(DropReason.DEVICE_FULL)).isZero();
+            assertThat(least).isZero();
+        }
+    }
+
+    @Test
+    void isolationAllocatesNothing() {
+        var socket = new RepeatingSocket();
+        socket.add(datagram(in().bytes()));
+        try (var bench = bench(socket, false)) {
+            bench.services
+                    .isolation()
+                    .add(new Vni(VNI), List.of(IpAddress.parse("10.0.0.2")), List.of(Cidr.parse("10.0.0.0/24")));
+            bench.services.isolation().countIngress(new Vni(VNI), List.of(IpAddress.parse("10.0.0.4")), 1);
+            List<ByteBuffer> packets = Stream.of("10.0.0.3", "10.0.0.4")
+                    .map(to -> ByteBuffer.wrap(Ipv4Packet.of("10.0.0.2", to)
+                            .carrying(Transport.udp(1, 2, payload(100)))
+                            .bytes()))
+                    .toList();
+            long least = minAllocation(() -> {
+                for (int i = 0; i < BATCH; i++) {
+                    bench.device("web").write(packets.get(i % 2).rewind());
+                }
+                long before = allocated();
+                try {
+                    bench.outbound.run(bench.device("web"), VNI, bench.table, null, bench.now);
+                    bench.inbound.run(bench.table, null, bench.now);
+                } catch (java.io.IOException e) {
+                    throw new AssertionError(e);
+                }
+                long bytes = allocated() - before;
+                var into = ByteBuffer.allocate(2048);
+                while (bench.device("app").read(into.clear()) > 0) {
+                    // drain the ingress endpoint
+                }
+                return bytes;
+            });
+            // Half of the outbound packets are delivered. The other half and all inbound ones are dropped.
+            assertThat(bench.counters.get(DropReason.ISOLATED))
+                    .isPositive()
+                    .isEqualTo(3 * bench.count(Counter.DEVICE_SENT_PACKETS));
             assertThat(least).isZero();
         }
     }
