@@ -341,6 +341,11 @@ public final class ClusterState {
         return data.services.previousNetwork(service);
     }
 
+    /** Returns the size of one of the {@link #services}. */
+    public ServiceSize size(ServiceEntry service) {
+        return data.services.derived(service).size();
+    }
+
     public Revisions revisions() {
         return data.revisions;
     }

@@ -76,7 +76,7 @@ public final class ServiceVersions {
     }
 
     /** Returns whether a settings key belongs to the record of the previous definition. */
-    public static boolean isPrevious(String key) {
+    static boolean isPrevious(String key) {
         return key.startsWith(PREFIX) || key.equals(IS_AUTOMATIC);
     }
 

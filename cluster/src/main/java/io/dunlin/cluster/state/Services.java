@@ -38,10 +38,11 @@ final class Services {
      */
     private final SortedMap<String, String> previousNetworks = new TreeMap<>();
 
-    /** The services as nodes see them. Every change to any view needs them all, so they are derived only once. */
-    private final Map<String, Stripped> stripped = new HashMap<>();
+    /** What is needed of all services for a change to any one of them, and is therefore computed only once. */
+    private final Map<String, Derived> derived = new HashMap<>();
 
-    private record Stripped(ServiceEntry source, ServiceEntry forNodes) {}
+    /** @param forNodes the service {@linkplain ServiceEntry#withoutTasks without its task settings} */
+    record Derived(ServiceEntry source, ServiceEntry forNodes, ServiceSize size) {}
 
     Services(IpamState pools, Networks networks) {
         this.networks = networks;
@@ -56,15 +57,14 @@ final class Services {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Returns a stored service {@linkplain ServiceEntry#withoutTasks without its task settings}. */
     @SuppressWarnings("ReferenceEquality") // Entries are immutable, and comparing them costs as much as deriving one.
-    ServiceEntry forNodes(ServiceEntry service) {
-        Stripped cached = stripped.get(service.id());
-        if (cached == null || cached.source() != service) {
-            cached = new Stripped(service, service.withoutTasks());
-            stripped.put(service.id(), cached);
+    Derived derived(ServiceEntry stored) {
+        Derived cached = derived.get(stored.id());
+        if (cached == null || cached.source() != stored) {
+            cached = new Derived(stored, stored.withoutTasks(), ServiceSize.of(stored));
+            derived.put(stored.id(), cached);
         }
-        return cached.forNodes();
+        return cached;
     }
 
     String previousNetwork(ServiceEntry service) {
@@ -236,7 +236,7 @@ final class Services {
             return notFound(id);
         }
         previousNetworks.remove(id);
-        stripped.remove(id);
+        derived.remove(id);
         service.attachments().forEach(attachment -> attacher.release(service, attachment, nowMillis));
         return Outcome.DONE;
     }

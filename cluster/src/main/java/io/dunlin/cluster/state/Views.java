@@ -88,7 +88,7 @@ public final class Views {
                         .flatMap(network -> state.endpoints(network.id(), node).stream())
                         .toList(),
                 state.services().stream()
-                        .map(state.serviceTable()::forNodes)
+                        .map(service -> state.serviceTable().derived(service).forNodes())
                         .flatMap(service -> isExtended
                                 ? restricted(service, visible).stream()
                                 : perNetwork(state, service, visible, tasks))

@@ -4,8 +4,7 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceVersions;
-import java.nio.charset.StandardCharsets;
+import io.dunlin.cluster.state.ServiceSize;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,11 +20,6 @@ final class StateSize {
      * a state size of 16 MiB. The limit is also capped so that a snapshot fits in one RPC frame.
      */
     private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
-
-    /** The approximate size of one task's identifiers and status, in bytes. */
-    private static final int TASK_OVERHEAD = 150;
-
-    private static final int SETTING_OVERHEAD = 8;
 
     private StateSize() {}
 
@@ -60,38 +54,25 @@ final class StateSize {
     }
 
     private static long total(ClusterState state) {
-        return state.services().stream().mapToLong(each -> size(state, each)).sum()
+        return state.services().stream()
+                        .mapToLong(each -> size(state, each, state.size(each)))
+                        .sum()
                 + state.networks().stream()
                         .mapToLong(each -> size(each.labels()))
                         .sum()
                 + state.nodes().stream().mapToLong(each -> size(each.labels())).sum();
     }
 
-    /**
-     * Returns the size of a service and its tasks, in bytes. The task specification is always counted at least twice,
-     * to reserve space for the copy that is kept for rollback. Otherwise an update that shrinks the specification could
-     * be rejected.
-     */
     private static long size(ClusterState state, ServiceEntry service) {
-        Map<String, String> settings = service.settings();
-        long run = size(settings.getOrDefault(ServiceEntry.RUN, ""));
-        long before = size(settings.getOrDefault(ServiceEntry.PREVIOUS_RUN, ""));
-        long tasks = ServiceTasks.count(service, state.nodes().size());
-        return size(settings) + Math.max(0, run - before) + tasks * (run + TASK_OVERHEAD);
+        return size(state, service, ServiceSize.of(service));
     }
 
-    private static long size(Map<String, String> texts) {
-        long size = 0;
-        for (Map.Entry<String, String> each : texts.entrySet()) {
-            // The previous definition is not counted, or else removing labels would not make a service smaller.
-            if (!ServiceVersions.isPrevious(each.getKey())) {
-                size += size(each.getKey()) + size(each.getValue()) + SETTING_OVERHEAD;
-            }
-        }
-        return size;
+    /** Returns the size of a service and its tasks, in bytes. */
+    private static long size(ClusterState state, ServiceEntry service, ServiceSize size) {
+        return size.ownBytes() + ServiceTasks.count(service, state.nodes().size()) * size.bytesPerTask();
     }
 
-    private static long size(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
+    private static long size(Map<String, String> labels) {
+        return labels.entrySet().stream().mapToLong(ServiceSize::bytes).sum();
     }
 }
