@@ -239,9 +239,9 @@ final class DockerHost implements AutoCloseable {
         startDaemon(List.of("dockerd", "--live-restore"));
     }
 
-    /** Starts a Docker daemon that can enter swarm mode, which excludes live restore. */
+    /** Starts Debian's Docker daemon without live restore, so that it can enter swarm mode. */
     void startSwarmDaemon() {
-        startDaemon(List.of("dockerd"));
+        startDaemon(List.of("/usr/sbin/dockerd"));
     }
 
     private void startDaemon(List<String> program) {

@@ -1,0 +1,142 @@
+package io.dunlin.cli;
+
+import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.testkit.Program;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs the commands of {@code commands.txt} with Docker's CLI against a real Docker daemon in swarm mode and against a
+ * node, and compares their exit codes and output. Every difference must be listed in {@code differences.txt}, and every
+ * listed one must occur. The two hosts are on separate networks, so that they can have the same name and address.
+ *
+ * <p>The normalized output of each host is written to {@code target/engine-api}.
+ */
+@Tag("slow")
+class EngineApiDifferentialNamespaceTest {
+    private static final String WAIT = "until ";
+    private static final String MUST_FAIL = "! ";
+
+    private enum Server {
+        DOCKER,
+        DUNLIN
+    }
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"debian", "newest"})
+    void theCliPrintsTheSameAsWithDocker(String client) throws IOException, InterruptedException, ExecutionException {
+        Path cli = client.equals("debian") ? EngineApiClients.DEBIAN_CLI : EngineApiClients.NEWEST_CLI;
+        EngineApiClients.assumeAvailable(cli);
+        Files.createSymbolicLink(directory.resolve("docker"), cli);
+        for (String file : List.of("functions.sh", "stack.yml")) {
+            Files.writeString(directory.resolve(file), resource(file));
+        }
+        List<String> script = resource("commands.txt")
+                .replaceAll(" \\\\\n +", " ")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+
+        List<List<String>> docker;
+        List<List<String>> dunlin;
+        try (var threads = Executors.newFixedThreadPool(2)) {
+            Future<List<List<String>>> reference = threads.submit(() -> run(Server.DOCKER, client, script));
+            Future<List<List<String>>> ours = threads.submit(() -> run(Server.DUNLIN, client, script));
+            docker = reference.get();
+            dunlin = ours.get();
+        }
+
+        var differences = new EngineApiDifferences(resource("differences.txt"), client);
+        List<String> commands =
+                script.stream().filter(line -> !line.startsWith(WAIT)).toList();
+        for (int i = 0; i < commands.size(); i++) {
+            differences.compare(commands.get(i), docker.get(i), dunlin.get(i));
+        }
+        assertThat(differences.findings())
+                .withFailMessage(
+                        () -> "Docker (-) and Dunlin (+) differ:\n" + String.join("\n", differences.findings()))
+                .isEmpty();
+    }
+
+    /** Runs the script on a new host, and returns the transcript of each line that is not a wait. */
+    private List<List<String>> run(Server server, String client, List<String> script) throws IOException {
+        Path file = Files.createDirectories(Path.of("target", "engine-api")).resolve(client + "-" + server + ".txt");
+        try (var log = new PrintStream(file.toFile(), UTF_8);
+                var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, Files.createDirectory(directory.resolve(server.name())), 1)) {
+            host.run("hostname", "h1").orFail();
+            if (server == Server.DOCKER) {
+                host.startSwarmDaemon();
+            } else {
+                host.startDaemon();
+                host.startSwarmNode("waits: no node runs here yet");
+            }
+            host.importBusybox();
+            var results = new ArrayList<List<String>>();
+            for (String line : script) {
+                if (line.startsWith(WAIT)) {
+                    String condition = line.substring(WAIT.length()) + " || not_yet";
+                    await(
+                            () -> {
+                                String state = server + ": " + line + "\n"
+                                        + shell(server, host, "describe").output() + host.logTail();
+                                log.println(state);
+                                return state;
+                            },
+                            () -> shell(server, host, condition).status() == 0);
+                    continue;
+                }
+                boolean mustFail = line.startsWith(MUST_FAIL);
+                Program.Result result = shell(server, host, mustFail ? line.substring(MUST_FAIL.length()) : line);
+                results.add(EngineApiTranscript.of(result));
+                log.println("$ " + line + "\n" + String.join("\n", results.getLast()));
+                if (server == Server.DOCKER) {
+                    // Otherwise a mistyped command would fail in the same way on both hosts, and test nothing.
+                    assertThat(result.status() != 0)
+                            .as("Docker fails: %s%n%s", line, result.output())
+                            .isEqualTo(mustFail);
+                }
+            }
+            return results;
+        }
+    }
+
+    private Program.Result shell(Server server, DockerHost host, String command) {
+        return host.run(
+                "env",
+                "--ignore-environment",
+                "--chdir=" + directory,
+                "PATH=" + directory + ":/usr/bin:/bin",
+                "HOME=" + directory.resolve(server.name()),
+                "DOCKER_HOST=unix://" + (server == Server.DOCKER ? "/run/docker.sock" : EngineApiClients.NODE_SOCKET),
+                "bash",
+                "-c",
+                ". ./functions.sh; " + command);
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream in = EngineApiDifferentialNamespaceTest.class.getResourceAsStream("engine-api/" + name)) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+        }
+    }
+}
