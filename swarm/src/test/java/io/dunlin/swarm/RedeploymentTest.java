@@ -5,6 +5,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.SwarmException.Reason;
@@ -178,6 +179,49 @@ class RedeploymentTest {
         restored = awaitService(failed.id(), each -> each.tasks().equals(WEB.tasks()));
         assertThat(restored.labels()).isEqualTo(bad.labels());
         assertThat(restored.previous()).isEmpty();
+    }
+
+    @Test
+    void theTasksAreRolledBackEvenIfTheirOldPortHasBeenTaken() throws IOException {
+        UpdatePolicy policy = UpdatePolicy.DEFAULT.failureAction(UpdatePolicy.FailureAction.ROLLBACK);
+        SwarmService first = deploy(WEB);
+        runner.mayStop = new CompletableFuture<>(); // This holds the update back until the port is taken.
+        update(first, _ -> changed("bad").replicas(Replicas.of(1).update(policy).rollback(QUICK)));
+        swarm.createService(null, ServiceSpec.named("other"), WEB.published());
+        runner.mayStop.complete(true);
+
+        SwarmService restored = awaitUpdate(first.id(), UpdateStatus.State.ROLLBACK_COMPLETED);
+        assertThat(restored.tasks()).isEqualTo(WEB.tasks());
+        assertThat(restored.published()).isEqualTo(changed("bad").published());
+    }
+
+    @Test
+    void eachSpecificationKeepsTheLatestCredentialsOfItsRegistry() throws IOException {
+        var first = RegistryCredentials.of("a.example", "ci", "first");
+        var other = RegistryCredentials.of("b.example", "ci", "other");
+        var rotated = RegistryCredentials.of("a.example", "ci", "rotated");
+        // The old task keeps running, because the new one is watched for an hour.
+        Replicas slow =
+                Replicas.of(1).update(UpdatePolicy.DEFAULT.startFirst(true).monitor(Duration.ofHours(1)));
+        SwarmService service = deploy(WEB.registryCredentials(first));
+        TaskOrder old = runner.started.getFirst();
+
+        service = update(service, _ -> changed("v2").replicas(slow).registryCredentials(other));
+        await(() -> runner.started.size() == 2);
+        assertThat(credentials(runner.started.getLast())).contains(other);
+        assertThat(credentials(old)).contains(first);
+
+        service = update(service, web -> web.registryCredentials(rotated));
+        swarm.revertService(service.id(), service.revision().index());
+        await(() -> credentials(old).equals(Optional.of(rotated)));
+    }
+
+    @Test
+    void idleTimeoutsReachTheNodes() throws IOException {
+        FlowTimeouts timeouts = FlowTimeouts.DEFAULT.udp(Duration.ofMinutes(1));
+        SwarmService service = update(deploy(WEB), web -> web.spec(web.spec().timeouts(timeouts)));
+        assertThat(service.spec().timeouts()).isEqualTo(timeouts);
+        awaitOnWorker(service);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
@@ -26,6 +27,7 @@ import io.dunlin.swarm.overlay.SwarmSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -188,7 +190,27 @@ class SwarmRevisionsTest {
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.member("none"));
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.config("none"));
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.createService(WEB.network("none")));
+        assertRejected(Reason.NOT_FOUND, "none", () -> swarm.output("none", "", 1, 100));
         assertRejected(Reason.INVALID, "no previous", () -> swarm.revertService("web", 1));
+    }
+
+    @Test
+    void idleTimeoutsAreRefusedWhileANodeWouldIgnoreThem() throws IOException {
+        announce(ClusterState.SECRETS_LEVEL);
+        ServiceSpec spec = WEB.spec().timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofMinutes(1)));
+        assertThatThrownBy(() -> swarm.createService(WEB.spec(spec))).hasMessageContaining("upgrade all nodes");
+    }
+
+    @Test
+    void previousDefinitionsCountTowardsTheSizeOfTheState() {
+        Map<String, String> large = Map.of("client", "x".repeat(1 << 20));
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 40; i++) {
+                        swarm.createService(WEB.spec(ServiceSpec.named("s" + i)).annotations(large));
+                        swarm.updateService(null, "s" + i, service -> service.annotations(Map.of()));
+                    }
+                })
+                .hasMessageContaining("the total size of the swarm's services");
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.SecretEntry;
-import io.dunlin.cluster.state.ServiceEntry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -146,8 +145,8 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
                         && task.isWanted()
                         && (task.secrets().contains(name)
                                 || state.service(task.service())
-                                        .filter(service ->
-                                                name.equals(service.settings().get(ServiceEntry.CREDENTIALS)))
+                                        .flatMap(service -> service.credentialsFor(task.run()))
+                                        .filter(name::equals)
                                         .isPresent()));
     }
 }

@@ -202,7 +202,7 @@ public sealed interface Command {
      *     reason. Below format level 7, they are shut down instead
      * @param updates the service updates to apply together with the plan, before its tasks. If one is
      *     {@linkplain UpdateService#ifUnchanged stale}, so is the plan. If one is rejected for another reason, its
-     *     service loses its previous specification, so that the rollback is not tried again, and its tasks are left as
+     *     service gives up that kind of rollback, so that it is not tried again, and its tasks are left as
      *     they are. Below format level 7, the updates are dropped
      */
     record PlanTasks(

@@ -58,6 +58,9 @@ public record ServiceEntry(
     /** The settings key for the registry credentials that belong to the previous task specification. */
     public static final String PREVIOUS_CREDENTIALS = "before.credentials";
 
+    /** In a node's view, the key for the hash code of the task specification that {@link #CREDENTIALS} belongs to. */
+    private static final String CREDENTIALS_OF = CREDENTIALS + ".of";
+
     private static final String CONTAINERS = "image";
 
     /** The key prefixes of the settings that only managers need. */
@@ -204,7 +207,25 @@ public record ServiceEntry(
                 .removeIf(key -> !key.equals(JOB)
                         && !key.equals(CREDENTIALS)
                         && TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
+        String previous = settings.get(PREVIOUS_CREDENTIALS);
+        if (previous != null && !previous.equals(settings.get(CREDENTIALS))) {
+            remaining.put(PREVIOUS_CREDENTIALS, previous);
+            remaining.put(CREDENTIALS_OF, Integer.toString(run().hashCode()));
+        }
         return hasChanged ? settings(remaining) : this;
+    }
+
+    /**
+     * Returns the name of the registry credentials for a task of this service. An outdated task gets those of the previous
+     * specification, whose image may be in another registry. This also works on the entry in a node's view.
+     */
+    public Optional<String> credentialsFor(String taskRun) {
+        boolean isCurrent = hasTasks()
+                ? taskRun.equals(run())
+                : Integer.toString(taskRun.hashCode()).equals(settings.get(CREDENTIALS_OF));
+        return Optional.ofNullable(settings.get(PREVIOUS_CREDENTIALS))
+                .filter(_ -> !isCurrent)
+                .or(() -> Optional.ofNullable(settings.get(CREDENTIALS)));
     }
 
     /** Returns the names of the secrets that these settings pass to tasks. */

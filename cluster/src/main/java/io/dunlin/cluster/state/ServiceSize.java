@@ -8,9 +8,10 @@ import java.util.Map;
  *
  * @param ownBytes the size of its settings. The task specification is counted at least twice, to reserve space for the
  *     copy that is kept for a rollback. Otherwise an update that shrinks the specification could be rejected
+ * @param previousBytes the size of its previous definition, which {@code ownBytes} does not include
  * @param bytesPerTask the size of one task, which has its own copy of the specification
  */
-public record ServiceSize(long ownBytes, long bytesPerTask) {
+public record ServiceSize(long ownBytes, long previousBytes, long bytesPerTask) {
     /** The approximate size of one task's identifiers and status, in bytes. */
     private static final int TASK_OVERHEAD = 150;
 
@@ -19,11 +20,15 @@ public record ServiceSize(long ownBytes, long bytesPerTask) {
     public static ServiceSize of(ServiceEntry service) {
         long run = bytes(service.run());
         long own = Math.max(0, run - bytes(service.previousRun()));
+        long previous = 0;
         for (Map.Entry<String, String> setting : service.settings().entrySet()) {
-            // The previous definition is not counted, or else removing labels would not make a service smaller.
-            own += ServiceVersions.isPrevious(setting.getKey()) ? 0 : bytes(setting);
+            if (ServiceVersions.isPrevious(setting.getKey())) {
+                previous += bytes(setting);
+            } else {
+                own += bytes(setting);
+            }
         }
-        return new ServiceSize(own, run + TASK_OVERHEAD);
+        return new ServiceSize(own, previous, run + TASK_OVERHEAD);
     }
 
     /** Returns the stored size of a setting or label. */

@@ -90,6 +90,13 @@ public final class ServiceVersions {
         return settings.containsKey(IS_AUTOMATIC) && hasChangedRun(settings);
     }
 
+    /** Returns a copy whose automatic rollback restores only the task specification. */
+    static ServiceEntry withTaskRollback(ServiceEntry service) {
+        var settings = new TreeMap<>(service.settings());
+        settings.remove(IS_AUTOMATIC);
+        return service.settings(settings);
+    }
+
     static boolean hasChangedRun(Map<String, String> settings) {
         return settings.containsKey(PREFIX + ServiceEntry.RUN);
     }

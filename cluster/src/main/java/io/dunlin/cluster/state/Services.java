@@ -172,8 +172,13 @@ final class Services {
                         Reason.STALE, "service " + service.name() + " has just been changed: try again"));
     }
 
+    /** Gives up a rejected rollback. If it was of the whole definition, that of the task specification is tried next. */
     void discardRollback(String id) {
-        byId.computeIfPresent(id, (_, service) -> service.withoutRollback());
+        byId.computeIfPresent(
+                id,
+                (_, service) -> ServiceVersions.rollsBackWhole(service.settings())
+                        ? ServiceVersions.withTaskRollback(service)
+                        : service.withoutRollback());
     }
 
     /** Resolves the networks of a task specification, which may be the service's current, previous or next one. */

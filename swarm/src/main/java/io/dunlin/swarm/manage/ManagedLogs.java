@@ -62,7 +62,7 @@ record ManagedLogs(ClusterMember member) {
 
     private static TaskEntry find(ClusterStore manager, String id) throws IOException {
         return manager.read(state -> find(state, id))
-                .orElseThrow(() -> new IllegalStateException("task " + id + " no longer exists"));
+                .orElseThrow(() -> Rejections.notFound("task " + id + " no longer exists"));
     }
 
     private static Optional<TaskEntry> find(ClusterState state, String id) {

@@ -136,6 +136,16 @@ record ManagedSecrets(ClusterMember member, Host host) {
                 .name();
     }
 
+    /** Returns whether the named secret holds credentials for the given registry. */
+    boolean areFor(String credentials, String server) throws IOException {
+        ClusterStore manager = member.requireManager();
+        Optional<SecretEntry> stored = manager.read(state -> state.secrets().named(credentials));
+        return stored.isPresent()
+                && StoredCredentials.read(manager.decrypt(stored.get()))
+                        .server()
+                        .equalsIgnoreCase(server);
+    }
+
     /** Encrypts and commits a secret, a config or registry credentials. */
     Stored store(String name, byte[] content, Map<String, String> labels) throws IOException {
         ClusterStore manager = member.requireManager();

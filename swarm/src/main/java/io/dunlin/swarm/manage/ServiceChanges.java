@@ -139,7 +139,8 @@ record ServiceChanges(ClusterMember member, Host host) {
         ServiceEntry updated = withMetadata(entry, after);
         // A specification without virtual IPs keeps the allocated ones.
         ServiceJson old = ServiceJson.of(before.spec()).withoutVips();
-        boolean hasSameSpec = ServiceJson.of(after.spec()).withoutVips().equals(old);
+        boolean hasSameSpec = ServiceJson.of(after.spec()).withoutVips().equals(old)
+                && after.spec().timeouts().equals(before.spec().timeouts());
         if (hasSameSpec && after.published().equals(before.published())) {
             return updated;
         }
@@ -168,6 +169,15 @@ record ServiceChanges(ClusterMember member, Host host) {
         var settings =
                 new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
         secret.ifPresent(name -> settings.put(ServiceEntry.CREDENTIALS, name));
+        String previous = settings.get(ServiceEntry.PREVIOUS_CREDENTIALS);
+        if (credentials.isPresent()
+                && previous != null
+                && tasks.run().equals(stored)
+                && new ManagedSecrets(member, host)
+                        .areFor(previous, credentials.get().server())) {
+            // The password has been rotated, so a rollback must not restore the old one.
+            settings.put(ServiceEntry.PREVIOUS_CREDENTIALS, secret.orElseThrow());
+        }
         return entry.settings(settings);
     }
 

@@ -55,7 +55,8 @@ final class StateSize {
 
     private static long total(ClusterState state) {
         return state.services().stream()
-                        .mapToLong(each -> size(state, each, state.size(each)))
+                        .mapToLong(each -> size(state, each, state.size(each))
+                                + state.size(each).previousBytes())
                         .sum()
                 + state.networks().stream()
                         .mapToLong(each -> size(each.labels()))
@@ -67,7 +68,10 @@ final class StateSize {
         return size(state, service, ServiceSize.of(service));
     }
 
-    /** Returns the size of a service and its tasks, in bytes. */
+    /**
+     * Returns the size of a service and its tasks, in bytes. Its previous definition counts only towards the total, or else
+     * a swarm that is over the limit could not remove labels.
+     */
     private static long size(ClusterState state, ServiceEntry service, ServiceSize size) {
         return size.ownBytes() + ServiceTasks.count(service, state.nodes().size()) * size.bytesPerTask();
     }

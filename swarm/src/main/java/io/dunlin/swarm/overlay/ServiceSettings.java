@@ -6,13 +6,17 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
+import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Converts a service to and from its entry in the cluster state. The managers interpret only the service's name and
@@ -20,6 +24,10 @@ import java.util.TreeMap;
  */
 public final class ServiceSettings {
     private static final String SPEC = "spec";
+
+    /** The key of the idle timeouts in milliseconds, which is absent for the defaults. Version 0.2.0 ignores it. */
+    private static final String TIMEOUTS = "timeouts";
+
     private static final String LABEL = "label.";
     private static final String ANNOTATION = ServiceEntry.EXTENDED_PREFIX + "annotation.";
 
@@ -56,6 +64,12 @@ public final class ServiceSettings {
     public static SortedMap<String, String> withSpec(Map<String, String> settings, ServiceSpec spec) {
         var after = new TreeMap<>(settings);
         after.put(SPEC, JSON.valueToTree(ServiceJson.of(spec)).toString());
+        FlowTimeouts all = spec.timeouts();
+        String timeouts = Stream.of(
+                        all.established(), all.opening(), all.halfClosed(), all.closed(), all.udp(), all.echo())
+                .map(timeout -> Long.toString(timeout.toMillis()))
+                .collect(Collectors.joining(" "));
+        after.compute(TIMEOUTS, (_, _) -> all.equals(FlowTimeouts.DEFAULT) ? null : timeouts);
         return after;
     }
 
@@ -108,6 +122,24 @@ public final class ServiceSettings {
         return service.settings(settings).hasVip(mode == Service.Mode.VIP && isReachable);
     }
 
+    /** Returns the stored text of a service's idle timeouts, or an empty string if it has the defaults. */
+    public static String timeouts(ServiceEntry service) {
+        return service.settings().getOrDefault(TIMEOUTS, "");
+    }
+
+    private static FlowTimeouts parseTimeouts(String text) {
+        if (text.isEmpty()) {
+            return FlowTimeouts.DEFAULT;
+        }
+        List<Duration> all = Stream.of(text.split(" "))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
+                .toList();
+        if (all.size() < 6) {
+            throw new IllegalArgumentException("invalid idle timeouts \"" + text + "\": expected six numbers");
+        }
+        return new FlowTimeouts(all.get(0), all.get(1), all.get(2), all.get(3), all.get(4), all.get(5));
+    }
+
     static String json(ServiceEntry service) {
         return service.settings().getOrDefault(SPEC, "{}");
     }
@@ -133,7 +165,7 @@ public final class ServiceSettings {
             json.put("name", service.name())
                     .put("mode", (service.hasVip() ? Service.Mode.VIP : Service.Mode.DNS_ROUND_ROBIN).text());
             service.vips().stream().map(Address::toString).forEach(json.putArray("vips")::add);
-            return JSON.treeToValue(json, ServiceJson.class).toSpec();
+            return JSON.treeToValue(json, ServiceJson.class).toSpec().timeouts(parseTimeouts(timeouts(service)));
         } catch (JacksonException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     "cannot read the settings of service " + service.name()

@@ -16,7 +16,7 @@ final class ServiceSpecCache {
     private final Map<Source, ServiceSpec> parsed = new ConcurrentHashMap<>();
 
     /** Everything that a specification is derived from. */
-    private record Source(String name, boolean hasVip, List<Address> vips, String json) {}
+    private record Source(String name, boolean hasVip, List<Address> vips, String json, String timeouts) {}
 
     /**
      * Returns the specification of a service in one of its networks.
@@ -25,7 +25,12 @@ final class ServiceSpecCache {
      */
     ServiceSpec get(ServiceEntry service, ServiceEntry.Attachment attachment) {
         return parsed.computeIfAbsent(
-                new Source(service.name(), service.hasVip(), attachment.vips(), ServiceSettings.json(service)),
+                new Source(
+                        service.name(),
+                        service.hasVip(),
+                        attachment.vips(),
+                        ServiceSettings.json(service),
+                        ServiceSettings.timeouts(service)),
                 _ -> ServiceSettings.spec(service.attachments(List.of(attachment))));
     }
 

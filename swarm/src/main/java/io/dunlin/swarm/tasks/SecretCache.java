@@ -1,11 +1,12 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.NodeView;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.overlay.StoredCredentials;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,17 +41,22 @@ public final class SecretCache {
     }
 
     /**
-     * Returns the latest registry credentials of a service, so that a task that cannot pull its image recovers when they
+     * Returns the latest registry credentials for a task, so that one that cannot pull its image recovers when they
      * are corrected.
      */
-    public Optional<RegistryCredentials> credentials(String serviceId) throws IOException {
-        Optional<String> name = member.assignments().stream()
-                .flatMap(assignments -> assignments.view().services().stream())
-                .filter(service -> service.id().equals(serviceId))
-                .findFirst()
-                .map(service -> service.settings().get(ServiceEntry.CREDENTIALS));
+    public Optional<RegistryCredentials> credentials(String taskId) throws IOException {
+        Optional<String> name = member.assignments().flatMap(latest -> credentialsName(latest.view(), taskId));
         return name.isEmpty()
                 ? Optional.empty()
                 : Optional.of(StoredCredentials.read(get(name.get(), "the registry credentials")));
+    }
+
+    private static Optional<String> credentialsName(NodeView view, String taskId) {
+        return view.tasks().orElse(List.of()).stream()
+                .filter(task -> task.id().equals(taskId))
+                .flatMap(task -> view.services().stream()
+                        .filter(service -> service.id().equals(task.service()))
+                        .flatMap(service -> service.credentialsFor(task.run()).stream()))
+                .findFirst();
     }
 }

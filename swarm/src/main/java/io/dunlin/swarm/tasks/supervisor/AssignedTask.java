@@ -70,6 +70,6 @@ record AssignedTask(Assignment task, List<OverlayNetwork> networks, SecretCache 
 
     @Override
     public Optional<RegistryCredentials> registryCredentials() throws IOException {
-        return secrets.credentials(serviceId());
+        return secrets.credentials(id());
     }
 }
