@@ -139,16 +139,19 @@ final class EngineApiMounts {
         }
     }
 
-    /** Stops a container that would otherwise never reach the API again. Its task's restart policy then applies. */
+    /**
+     * Kills a container that would otherwise never reach the API again, so that its task fails and is restarted. After
+     * a graceful stop, it could exit with code 0, and count as complete.
+     */
     private void restart(Mounted mounted, IOException cause) {
         String name = mounted.container().name();
-        log.accept("stopping container " + name + ", because the Engine API socket cannot be mounted in it again: "
+        log.accept("killing container " + name + ", because the Engine API socket cannot be mounted in it again: "
                 + cause.getMessage());
-        Thread.ofVirtual().name("dunlin-container-stop").start(() -> {
+        Thread.ofVirtual().name("dunlin-container-kill").start(() -> {
             try {
-                engine.stop(mounted.container(), mounted.spec().stopGrace());
+                engine.kill(mounted.container());
             } catch (IOException e) {
-                log.accept("cannot stop container " + name + ": " + e.getMessage());
+                log.accept("cannot kill container " + name + ": " + e.getMessage());
             }
         });
     }

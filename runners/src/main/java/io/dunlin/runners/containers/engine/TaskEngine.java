@@ -140,6 +140,17 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
                 () -> client.post(path(container) + "/stop?t=" + grace.toSeconds(), null, grace.plus(REQUEST_TIMEOUT)));
     }
 
+    /** Sends SIGKILL to a container if it is running. */
+    public void kill(Container container) throws IOException {
+        try {
+            var _ = client.post(path(container) + "/kill", null, REQUEST_TIMEOUT);
+        } catch (EngineException e) {
+            if (!e.isUnknown() && !e.isConflict()) { // A conflict means that the container has exited.
+                throw e;
+            }
+        }
+    }
+
     /** Marks a stopped container as {@linkplain Container retired}, which frees its name for the next run. */
     public void retire(Container container) throws IOException {
         String name = container.retiredName();

@@ -17,7 +17,7 @@ public final class MountNamespace {
     private static final int AT_FDCWD = -100;
     private static final int OPEN_TREE_CLONE = 1;
     private static final int MOVE_MOUNT_F_EMPTY_PATH = 0x4;
-    private static final int MOVE_MOUNT_T_SYMLINKS = 0x10;
+    private static final int UMOUNT_NOFOLLOW = 8;
     private static final int MNT_DETACH = 2;
     private static final int MS_RDONLY = 1;
     private static final int MS_REMOUNT = 0x20;
@@ -45,7 +45,8 @@ public final class MountNamespace {
      * Replaces a mount in this namespace with a bind mount of a file from the caller's namespace. Needs Linux 5.2 and
      * {@code CAP_SYS_ADMIN}.
      *
-     * @param target the mount point, which is resolved within this namespace's root
+     * @param target the mount point, which is resolved within this namespace's root. Its last component is not
+     *     followed if it is a symbolic link
      * @throws LinuxException if a system call fails; the earlier mount may then be gone
      */
     public void rebind(Path source, String target, boolean isReadOnly) throws IOException {
@@ -105,13 +106,15 @@ public final class MountNamespace {
                 return last;
             }
             // Nothing can be mounted on top of a deleted file. EINVAL means that the mount is gone already.
-            if (last.fails("umount", UMOUNT.call(state, target, MNT_DETACH, 0)) && last.result != -Errno.EINVAL) {
+            if (last.fails("umount", UMOUNT.call(state, target, MNT_DETACH | UMOUNT_NOFOLLOW, 0))
+                    && last.result != -Errno.EINVAL) {
                 return last;
             }
-            int flags = MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_SYMLINKS;
+
             if (!last.fails(
                             "move_mount",
-                            LibcFunction.SystemCall.call(state, MOVE_MOUNT, tree, empty, AT_FDCWD, target, flags))
+                            LibcFunction.SystemCall.call(
+                                    state, MOVE_MOUNT, tree, empty, AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH))
                     && isReadOnly) {
                 var _ = last.fails("mount", MOUNT.call(state, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY, 0));
             }
