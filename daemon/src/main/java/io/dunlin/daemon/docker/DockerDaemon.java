@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -63,6 +64,11 @@ public record DockerDaemon(Path directory) implements Integration {
         @Override
         public List<String> failures() {
             return plugin.troubles();
+        }
+
+        @Override
+        public Optional<DockerPlugin> dockerDriver() {
+            return Optional.of(plugin);
         }
 
         @Override

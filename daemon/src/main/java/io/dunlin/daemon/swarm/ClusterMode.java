@@ -2,6 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -79,6 +80,14 @@ public interface ClusterMode {
         default List<String> failures() {
             return List.of();
         }
+
+        /** Returns the Docker network driver that this session runs, if any. */
+        default Optional<DockerPlugin> dockerDriver() {
+            return Optional.empty();
+        }
+
+        /** Tells this session about the Docker network driver that another session runs. */
+        default void useDockerDriver(DockerPlugin driver) {}
 
         @Override
         default void close() {}

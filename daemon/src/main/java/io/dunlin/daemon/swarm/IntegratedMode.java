@@ -2,6 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -33,7 +34,9 @@ record IntegratedMode(ClusterMode mode, Integration integration) implements Clus
     public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Session first = mode.startSession(node, networks, plan, log);
         try {
-            return new CombinedSession(first, integration.startSession(first.joinPolicy(), networks, plan, log));
+            Session second = integration.startSession(first.joinPolicy(), networks, plan, log);
+            second.dockerDriver().ifPresent(first::useDockerDriver);
+            return new CombinedSession(first, second);
         } catch (RuntimeException e) {
             first.close();
             throw e;
@@ -61,6 +64,11 @@ record IntegratedMode(ClusterMode mode, Integration integration) implements Clus
         public List<String> failures() {
             return Stream.concat(first.failures().stream(), second.failures().stream())
                     .toList();
+        }
+
+        @Override
+        public void useDockerDriver(DockerPlugin driver) {
+            first.useDockerDriver(driver);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -133,12 +134,16 @@ final class SwarmMode implements ClusterMode {
         List<DesiredNetwork> missing = plan.networks().stream()
                 .filter(each -> networks.wanted().network(each.name()).isEmpty())
                 .toList();
+        Optional<ContainerTasks> containers = plan.docker()
+                .map(run -> new ContainerTasks(run).logTo(log))
+                .map(each -> engineApi.map(each::engineApi).orElse(each));
         SwarmAgent started =
-                membership.startAgent(node, networks, new SwarmAgent.Settings(runners(plan, log), true, log));
+                membership.startAgent(node, networks, new SwarmAgent.Settings(runners(containers, log), true, log));
         agent = started;
         runningSwarm.set(controlOf(started));
         return new Running(
                 started,
+                containers,
                 runningSwarm,
                 new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
     }
@@ -147,20 +152,21 @@ final class SwarmMode implements ClusterMode {
      * Returns the task runners. The runners do not start the Docker network driver; the daemon starts it separately,
      * because the driver is also used outside a swarm.
      */
-    private List<TaskRunner> runners(NodePlan plan, Consumer<String> log) {
+    private List<TaskRunner> runners(Optional<ContainerTasks> containers, Consumer<String> log) {
         var runners = new ArrayList<TaskRunner>();
         Programs.unavailableReason()
                 .ifPresentOrElse(
                         why -> log.accept("this host cannot run programs as service tasks: " + why),
                         () -> runners.add(TaskRunners.programs(directory)));
-        plan.docker()
-                .map(ContainerTasks::new)
-                .map(each -> engineApi.map(each::engineApi).orElse(each))
-                .ifPresent(runners::add);
+        containers.ifPresent(runners::add);
         return runners;
     }
 
-    private record Running(SwarmAgent agent, RunningSwarm runningSwarm, PendingNetworks pendingNetworks)
+    private record Running(
+            SwarmAgent agent,
+            Optional<ContainerTasks> containers,
+            RunningSwarm runningSwarm,
+            PendingNetworks pendingNetworks)
             implements Session {
 
         @Override
@@ -176,6 +182,11 @@ final class SwarmMode implements ClusterMode {
         @Override
         public JoinPolicy joinPolicy() {
             return agent.networks();
+        }
+
+        @Override
+        public void useDockerDriver(DockerPlugin driver) {
+            containers.ifPresent(runner -> runner.useDriver(driver));
         }
 
         @Override

@@ -95,6 +95,17 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         return this;
     }
 
+    /** Sets the log of a runner whose {@link #startOn} is not called. Returns this runner. */
+    public ContainerTasks logTo(Consumer<String> lines) {
+        log = lines;
+        return this;
+    }
+
+    /** Sets the Docker network driver of a runner whose {@link #startOn} is not called. */
+    public void useDriver(DockerPlugin driver) {
+        plugin = driver;
+    }
+
     /** Starts the Docker network driver, through which Docker attaches containers. Podman does not need a driver. */
     @Override
     public Closeable startOn(
