@@ -25,4 +25,12 @@ public final class RejectedException extends IOException {
     public boolean isRemoval() {
         return String.valueOf(getMessage()).endsWith(REMOVED);
     }
+
+    /**
+     * Returns whether a lookup was rejected because the swarm has no such network. A rejection has no code, so this
+     * matches the words that all versions send.
+     */
+    public boolean isUnknownNetwork(String name) {
+        return String.valueOf(getMessage()).contains("network " + name + " not found");
+    }
 }

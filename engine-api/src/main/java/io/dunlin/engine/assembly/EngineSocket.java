@@ -1,5 +1,6 @@
 package io.dunlin.engine.assembly;
 
+import io.dunlin.engine.events.SwarmFollower;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.server.ApiServer;
@@ -17,8 +18,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Engine API of one node on a Unix socket that only its owner may open. Starting it only binds the socket: the
- * routes, Netty and Jackson are loaded when the first client connects. Thread-safe.
+ * The Engine API of one node on a Unix socket that only its owner may open. Starting it only binds the socket and
+ * begins to record the swarm's events: the routes, Netty and Jackson are loaded when the first client connects.
+ * Thread-safe.
  */
 public final class EngineSocket implements Closeable {
     private static final String DAEMON_SETTING = "--engine-api, or \"engineApi\" in node.yaml";
@@ -33,10 +35,10 @@ public final class EngineSocket implements Closeable {
     private final EngineHost host;
     private final Path path;
     private final InstantSource clock;
+    private final SwarmFollower follower;
     private final LocalServer listener;
 
     // Guarded by this.
-    private @Nullable Routes routes;
     private @Nullable ApiServer server;
     private boolean isClosed;
 
@@ -45,6 +47,7 @@ public final class EngineSocket implements Closeable {
         this.host = host;
         this.path = path;
         this.clock = clock;
+        this.follower = new SwarmFollower(host, clock);
         this.listener = LocalServer.start(
                 "engine-api",
                 path,
@@ -67,7 +70,9 @@ public final class EngineSocket implements Closeable {
      * @throws io.dunlin.node.local.SocketTakenException if the path is in use or cannot be created
      */
     public static EngineSocket start(EngineHost host, Path path, String setting) throws IOException {
-        return new EngineSocket(host, path, setting, SYSTEM_CLOCK.get(), SYSTEM_RANDOM.get());
+        var socket = new EngineSocket(host, path, setting, SYSTEM_CLOCK.get(), SYSTEM_RANDOM.get());
+        socket.follower.start();
+        return socket;
     }
 
     private synchronized ApiServer server() throws ClosedChannelException {
@@ -76,7 +81,7 @@ public final class EngineSocket implements Closeable {
         }
         if (server == null) {
             var engine = new HostEngine(host::engineSocket, path);
-            routes = new Routes(host, engine, clock);
+            var routes = new Routes(host, engine, follower, clock);
             server = new ApiServer(routes.router(), engine, host::log);
         }
         return server;
@@ -89,7 +94,7 @@ public final class EngineSocket implements Closeable {
             return;
         }
         isClosed = true;
-        try (var _ = routes;
+        try (follower;
                 var _ = server) {
             listener.close();
         }

@@ -1,6 +1,7 @@
 package io.dunlin.engine.assembly;
 
 import io.dunlin.engine.events.EventRoutes;
+import io.dunlin.engine.events.SwarmFollower;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.logs.LogRoutes;
@@ -13,20 +14,13 @@ import io.dunlin.engine.secrets.SecretRoutes;
 import io.dunlin.engine.services.ServiceRoutes;
 import io.dunlin.engine.system.SystemRoutes;
 import io.dunlin.engine.tasks.TaskRoutes;
-import java.io.Closeable;
-import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The routes of every resource. */
-final class Routes implements Closeable {
+final class Routes {
     private final Router router = new Router();
 
-    /** What the routes own, and is closed with the server. */
-    private final List<Closeable> owned = new ArrayList<>();
-
-    Routes(EngineHost host, HostEngine engine, InstantSource clock) {
+    Routes(EngineHost host, HostEngine engine, SwarmFollower follower, InstantSource clock) {
         // The node and its swarm.
         new SystemRoutes(host, engine).addTo(router);
         new SwarmRoutes(host).addTo(router);
@@ -38,9 +32,7 @@ final class Routes implements Closeable {
         // Tasks, logs and events.
         new TaskRoutes(host).addTo(router);
         new LogRoutes(host, clock).addTo(router);
-        var events = new EventRoutes(host, engine, clock);
-        owned.add(events);
-        events.addTo(router);
+        new EventRoutes(host, engine, follower, clock).addTo(router);
 
         // Networks, secrets and configs.
         new NetworkRoutes(host, engine, clock).addTo(router);
@@ -51,12 +43,5 @@ final class Routes implements Closeable {
 
     Router router() {
         return router;
-    }
-
-    @Override
-    public void close() throws IOException {
-        for (Closeable resource : owned) {
-            resource.close();
-        }
     }
 }

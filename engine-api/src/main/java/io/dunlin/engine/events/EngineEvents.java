@@ -2,6 +2,7 @@ package io.dunlin.engine.events;
 
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.proxy.NoEngineException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -24,14 +25,15 @@ final class EngineEvents implements Closeable {
         this.selection = selection;
     }
 
-    /** Requests the events in a period, which may be open-ended. Returns empty if no engine answers. */
-    static Optional<EngineEvents> open(HostEngine engine, ApiVersion version, EventSelection selection) {
+    /** Requests the events in a period, which may be open-ended. Returns empty if there is no engine. */
+    static Optional<EngineEvents> open(HostEngine engine, ApiVersion version, EventSelection selection)
+            throws IOException {
         String target = "/events?filters=" + selection.engineFilters().toQueryValue()
                 + selection.since().map(time -> "&since=" + unix(time)).orElse("")
                 + selection.until().map(time -> "&until=" + unix(time)).orElse("");
         try {
             return Optional.of(new EngineEvents(engine.stream(version, target), selection));
-        } catch (IOException _) {
+        } catch (NoEngineException _) {
             return Optional.empty(); // A host needs no engine, and one that is not running has no events.
         }
     }

@@ -5,34 +5,22 @@ import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.proxy.HostEngine;
-import java.io.Closeable;
 import java.time.InstantSource;
 
-/** Serves {@code /events}. It records the swarm's events from {@link #addTo} until it is closed. */
-public final class EventRoutes implements Closeable {
-    private final EngineHost host;
+/** Serves {@code /events}. */
+public final class EventRoutes {
     private final EventStream.Sources sources;
-    private final SwarmFollower follower;
 
-    public EventRoutes(EngineHost host, HostEngine engine, InstantSource clock) {
-        this.host = host;
-        this.sources = new EventStream.Sources(new SwarmEvents(), engine, clock, host::log);
-        this.follower = new SwarmFollower(host, clock, sources.swarm());
+    public EventRoutes(EngineHost host, HostEngine engine, SwarmFollower follower, InstantSource clock) {
+        this.sources = new EventStream.Sources(follower.events(), engine, clock, host::log);
     }
 
     public void addTo(Router router) {
-        host.onSwarmChange(follower::refresh);
-        follower.refresh();
         router.add("GET", "/events", this::events);
     }
 
     private Response events(Request request) {
         var stream = new EventStream(sources, request.version(), EventSelection.of(request));
         return Response.stream("application/json", stream::writeTo);
-    }
-
-    @Override
-    public void close() {
-        follower.close();
     }
 }

@@ -167,6 +167,11 @@ final class EventStream {
         } catch (ApiException e) {
             sources.log().accept("the host's engine has refused a request for events: " + e.getMessage());
             throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
+            if (!Thread.currentThread().isInterrupted()) { // Otherwise, the client has gone.
+                sources.log().accept("cannot request events: " + e.getMessage());
+            }
+            throw e;
         }
     }
 }

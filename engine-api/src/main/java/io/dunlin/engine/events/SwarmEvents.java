@@ -1,27 +1,49 @@
 package io.dunlin.engine.events;
 
+import io.dunlin.swarm.SwarmEvent;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
-/** Remembers the swarm's latest events, and distributes new ones to the clients. Thread-safe, and never blocks. */
+/**
+ * Remembers the swarm's latest events, and distributes new ones to the clients. An event is rendered when a client first
+ * needs it, so a node without clients loads no JSON library. Thread-safe, and never blocks.
+ */
 final class SwarmEvents {
     /** The number of events that are kept for {@code since}. Docker keeps 256. */
     static final int MAX_REMEMBERED = 1024;
 
-    private final Queue<Event> latest = new ArrayDeque<>(); // This and the following field are guarded by this.
+    private final Queue<Entry> latest = new ArrayDeque<>(); // This and the following field are guarded by this.
     private final Map<Backlog, EventSelection> clients = new HashMap<>();
 
-    synchronized void publish(Event event) {
+    private static final class Entry {
+        private final SwarmEvent event;
+        private @Nullable Event rendered;
+
+        Entry(SwarmEvent event) {
+            this.event = event;
+        }
+
+        Event rendered() {
+            if (rendered == null) {
+                rendered = Event.of(event);
+            }
+            return rendered;
+        }
+    }
+
+    synchronized void publish(SwarmEvent event) {
         if (latest.size() == MAX_REMEMBERED) {
             latest.remove();
         }
-        latest.add(event);
+        var entry = new Entry(event);
+        latest.add(entry);
         clients.forEach((backlog, selection) -> {
-            if (selection.matches(event)) {
-                backlog.add(event.line());
+            if (selection.matches(entry.rendered())) {
+                backlog.add(entry.rendered().line());
             }
         });
     }
@@ -30,7 +52,10 @@ final class SwarmEvents {
     synchronized List<Event> subscribe(Backlog backlog, EventSelection selection) {
         clients.put(backlog, selection);
         return selection.includesPast()
-                ? latest.stream().filter(selection::matches).toList()
+                ? latest.stream()
+                        .map(Entry::rendered)
+                        .filter(selection::matches)
+                        .toList()
                 : List.of();
     }
 

@@ -15,14 +15,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Watches whichever swarm the node is in, across joins, departures and restarts. Thread-safe. */
-final class SwarmFollower implements AutoCloseable {
+/**
+ * Records the events of whichever swarm the node is in, across joins, departures and restarts. After a gap between two
+ * watches, the clients are cut off once the new watch exists, so that one that reconnects misses nothing more.
+ * Thread-safe.
+ */
+public final class SwarmFollower implements AutoCloseable {
     /** How long the node's start waits for the watch, which takes longer only on a manager without a quorum. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
     private final EngineHost host;
     private final InstantSource clock;
-    private final SwarmEvents events;
+    private final SwarmEvents events = new SwarmEvents();
     private volatile boolean isClosed;
     private volatile @Nullable SwarmWatch watch;
 
@@ -30,17 +36,29 @@ final class SwarmFollower implements AutoCloseable {
     private Optional<Swarm> followed = Optional.empty();
     private String lastSwarmId = "";
 
+    /** Why there is no watch, or an empty string if the last one has not failed. */
+    private String failure = "";
+
     /** When the node was last seen to be in no swarm, or to be stopped. */
     private Instant absentAt = Instant.MAX;
 
-    SwarmFollower(EngineHost host, InstantSource clock, SwarmEvents events) {
+    public SwarmFollower(EngineHost host, InstantSource clock) {
         this.host = host;
         this.clock = clock;
-        this.events = events;
+    }
+
+    /** Starts to record. */
+    public void start() {
+        host.onSwarmChange(this::refresh);
+        refresh();
+    }
+
+    SwarmEvents events() {
+        return events;
     }
 
     /** Switches to the node's current swarm. It waits briefly, so that the first change after an init is not missed. */
-    void refresh() {
+    private void refresh() {
         try {
             var _ = Thread.ofVirtual()
                     .name("dunlin-engine-events")
@@ -52,34 +70,53 @@ final class SwarmFollower implements AutoCloseable {
     }
 
     private synchronized void follow() {
-        Optional<Swarm> current = host.swarm();
-        if (current.isEmpty()) {
-            absentAt = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        }
-        if (isClosed || current.equals(followed)) {
-            return;
-        }
-        closeWatch();
-        followed = current;
         try {
-            current.ifPresent(this::start);
-        } catch (RuntimeException e) {
-            fail(e);
+            while (!isClosed && !tryToFollow()) {
+                wait(RETRY_INTERVAL.toMillis());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
         if (isClosed) {
             closeWatch();
         }
     }
 
-    private void start(Swarm swarm) {
-        if (swarm.id().equals(lastSwarmId)) {
-            events.failAll("the node has restarted");
-        } else {
+    /** Returns false if the watch could not be started. */
+    private boolean tryToFollow() {
+        Optional<Swarm> current = host.swarm();
+        if (current.isEmpty()) {
+            absentAt = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        }
+        if (!current.equals(followed)) {
+            closeWatch();
+            try {
+                current.ifPresent(this::watch);
+            } catch (RuntimeException e) {
+                fail(e);
+                events.failAll(failure);
+                return false;
+            }
+            followed = current;
+        }
+        if (!failure.isEmpty()) {
+            events.failAll(failure);
+            failure = "";
+        }
+        return true;
+    }
+
+    private void watch(Swarm swarm) {
+        boolean isRestart = swarm.id().equals(lastSwarmId);
+        if (!isRestart) {
             reportArrival(swarm);
         }
         lastSwarmId = swarm.id();
-        SwarmWatch started = swarm.watch(event -> events.publish(Event.of(event)));
+        SwarmWatch started = swarm.watch(events::publish);
         watch = started;
+        if (isRestart && failure.isEmpty()) {
+            events.failAll("the node has restarted");
+        }
         var _ = started.ended()
                 .whenCompleteAsync(
                         (_, error) -> {
@@ -109,19 +146,21 @@ final class SwarmFollower implements AutoCloseable {
     }
 
     private void created(SwarmEvent.Type type, String id, String name) {
-        events.publish(Event.of(new SwarmEvent(clock.instant(), type, SwarmEvent.Action.CREATE, id, name, Map.of())));
+        events.publish(new SwarmEvent(clock.instant(), type, SwarmEvent.Action.CREATE, id, name, Map.of()));
     }
 
     private synchronized void restart(Throwable error) {
         fail(error);
-        followed = Optional.empty();
         follow();
     }
 
     private void fail(Throwable error) {
         String message = "cannot watch the swarm's events: " + error;
-        host.log(message);
-        events.failAll(message);
+        if (!message.equals(failure)) {
+            host.log(message);
+        }
+        failure = message;
+        followed = Optional.empty();
     }
 
     private void closeWatch() {

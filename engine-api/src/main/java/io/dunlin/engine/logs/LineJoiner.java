@@ -29,8 +29,10 @@ final class LineJoiner {
         return lines;
     }
 
-    /** Returns the lines that are still incomplete. */
+    /** Removes and returns the lines that are still incomplete. */
     List<Line> rest() {
-        return List.copyOf(incomplete.values());
+        List<Line> lines = List.copyOf(incomplete.values());
+        incomplete.clear();
+        return lines;
     }
 }

@@ -78,7 +78,7 @@ final class LogStream {
     void run(List<SwarmTask> initial) throws IOException, InterruptedException {
         initial.stream()
                 .filter(task -> !task.isPending())
-                .forEach(task -> logsByTask.put(task.id(), new TaskLog(options, false)));
+                .forEach(task -> logsByTask.put(task.id(), new TaskLog(task, options, false)));
         Optional<String> error;
         try (ExecutorService readers = Executors.newFixedThreadPool(
                 MAX_READERS, Thread.ofVirtual().name("dunlin-engine-logs").factory())) {
@@ -87,6 +87,9 @@ final class LogStream {
             } finally {
                 readers.shutdownNow();
             }
+        }
+        for (TaskLog log : logsByTask.values()) {
+            log.finish(out);
         }
         if (error.isPresent()) {
             out.fail(error.get());
@@ -144,16 +147,30 @@ final class LogStream {
                 .filter(SwarmMember::isUp)
                 .map(SwarmMember::id)
                 .collect(Collectors.toSet());
-        logsByTask.keySet().retainAll(tasks.stream().map(SwarmTask::id).collect(Collectors.toSet()));
         readersByNode.values().removeIf(Future::isDone);
+        finishAllBut(tasks);
         Map<String, List<Source>> byNode = tasks.stream()
                 .filter(task -> !task.isPending() && !readersByNode.containsKey(task.nodeId()))
                 .sorted(Comparator.comparing(task -> task.revision().created()))
-                .map(task -> new Source(task, logsByTask.computeIfAbsent(task.id(), _ -> new TaskLog(options, true))))
+                .map(task ->
+                        new Source(task, logsByTask.computeIfAbsent(task.id(), _ -> new TaskLog(task, options, true))))
                 .filter(source -> !source.log().isDone())
                 .collect(Collectors.groupingBy(source -> source.task().nodeId()));
         byNode.forEach((node, sources) ->
                 readersByNode.put(node, readers.submit(() -> readNode(swarm, sources, up.contains(node)))));
+    }
+
+    /** Finishes and forgets the logs of the tasks that have left the history, unless a reader may still use them. */
+    private void finishAllBut(List<SwarmTask> tasks) throws IOException {
+        Set<String> listed = tasks.stream().map(SwarmTask::id).collect(Collectors.toSet());
+        for (var entries = logsByTask.entrySet().iterator(); entries.hasNext(); ) {
+            Map.Entry<String, TaskLog> entry = entries.next();
+            if (!listed.contains(entry.getKey())
+                    && !readersByNode.containsKey(entry.getValue().nodeId())) {
+                entry.getValue().finish(out);
+                entries.remove();
+            }
+        }
     }
 
     private void readNode(Swarm swarm, List<Source> sources, boolean isUp) {

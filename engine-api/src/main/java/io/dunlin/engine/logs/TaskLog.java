@@ -11,7 +11,9 @@ import java.util.Optional;
 
 /** One client's position in the log of one task. One thread at a time may use it. */
 final class TaskLog {
+    private final SwarmTask initial;
     private final LogOptions options;
+    private final LineJoiner joiner = new LineJoiner();
     private LogQuery next;
     private boolean isDone;
     private Optional<Failure> failure = Optional.empty();
@@ -28,7 +30,8 @@ final class TaskLog {
     }
 
     /** Creates the position. The option {@code tail} does not apply to a task that is newer than the request. */
-    TaskLog(LogOptions options, boolean isNew) {
+    TaskLog(SwarmTask task, LogOptions options, boolean isNew) {
+        this.initial = task;
         this.options = options;
         this.next = isNew ? options.fromStart() : options.fromTail();
     }
@@ -49,12 +52,11 @@ final class TaskLog {
 
     /**
      * Writes the unread lines. A page is requested only after the previous one has been written, so a slow client slows
-     * the requests down.
+     * the requests down. A client that follows a running task is sent an incomplete line only when its end arrives.
      *
      * @throws IOException if the client's connection has failed
      */
     void catchUp(Swarm swarm, SwarmTask task, LogFrames out) throws IOException {
-        var joiner = new LineJoiner();
         failure = Optional.empty();
         Optional<LogPage> page;
         do {
@@ -64,8 +66,19 @@ final class TaskLog {
                 next = options.fromStart().after(page.get().cursor());
             }
         } while (page.filter(LogPage::hasMore).isPresent());
-        out.write(task, joiner.rest());
         isDone = task.result().isPresent() && failure.isEmpty();
+        if (isDone || !options.follow()) {
+            finish(out);
+        }
+    }
+
+    /** Writes the incomplete lines, because the log will not be read any further. */
+    void finish(LogFrames out) throws IOException {
+        out.write(initial, joiner.rest());
+    }
+
+    String nodeId() {
+        return initial.nodeId();
     }
 
     private Optional<LogPage> fetch(Swarm swarm, SwarmTask task) {

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Removes swarm networks together with their stand-ins on this host. Other hosts delete their own. */
+/** Removes swarm networks together with their automatic stand-ins on this host. Other hosts delete their own. */
 record NetworkRemoval(EngineHost host, HostEngine engine) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final int MAX_ATTEMPTS = 20;
@@ -60,6 +60,9 @@ record NetworkRemoval(EngineHost host, HostEngine engine) {
 
     private void deleteStandIns(List<StandIn> standIns, ApiVersion version) {
         for (StandIn standIn : standIns) {
+            if (!standIn.isAutomatic()) {
+                continue; // A user has created it.
+            }
             try {
                 // The engine refuses while the tasks of a removed service are stopping. The driver deletes it later.
                 var _ = delete(standIn.id(), version);

@@ -13,6 +13,8 @@ import io.netty.handler.codec.http.HttpResponse;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.BindException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>target</i> is an escaped path and query without a version, such as {@code /networks?filters=...}. It is sent
  * with the version closest to the client's that the engine supports. Every call throws an {@link IOException} whose
- * message is fit for the user if the engine is absent or does not answer.
+ * message is fit for the user if the engine does not answer, and a {@link NoEngineException} if there is none.
  */
 public final class HostEngine {
     /** The header that marks requests to the engine. A node that receives it was mistaken for an engine. */
@@ -195,23 +197,28 @@ public final class HostEngine {
             return connection;
         } catch (IOException e) {
             channel.close();
-            throw new IOException(
-                    "cannot connect to the host's container engine at " + path + " (" + e.getMessage()
-                            + "): check that it is running and that the node may use it",
-                    e);
+            String message = "cannot connect to the host's container engine at " + path + " (" + e.getMessage()
+                    + "): check that it is running and that the node may use it";
+            // The JDK reports a socket that this user may not open with a BindException.
+            boolean isRefused = e instanceof ConnectException || e instanceof BindException;
+            throw isRefused || !Files.exists(path) ? new NoEngineException(message, e) : new IOException(message, e);
         }
     }
 
     private Path requireSocket() throws IOException {
         Optional<Path> path = configured.get();
         if (path.isPresent() && isOwn(path.get())) {
-            throw new IOException("the socket of the host's container engine, " + path.get()
-                    + ", is this node's own Engine API socket: start the node with the socket of Docker Engine");
+            throw new NoEngineException(
+                    "the socket of the host's container engine, " + path.get()
+                            + ", is this node's own Engine API socket: start the node with the socket of Docker Engine",
+                    null);
         }
         return path.filter(Files::exists)
-                .orElseThrow(() -> new IOException("this request needs a container engine, but the host has none"
-                        + path.map(missing -> " at " + missing).orElse("")
-                        + ": install and start Docker Engine; without it, only swarm commands work"));
+                .orElseThrow(() -> new NoEngineException(
+                        "this request needs a container engine, but the host has none"
+                                + path.map(missing -> " at " + missing).orElse("")
+                                + ": install and start Docker Engine; without it, only swarm commands work",
+                        null));
     }
 
     private EngineReply call(String method, String target, HttpHeaders headers, byte[] body, Duration timeout)

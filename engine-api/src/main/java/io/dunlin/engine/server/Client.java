@@ -139,6 +139,7 @@ final class Client {
         checkBodySize(start.length + rest.length);
         byte[] all = Arrays.copyOf(start, start.length + rest.length);
         System.arraycopy(rest, 0, all, start.length, rest.length);
+        account.refund(memoryFor(MAX_BODY_BYTES) - memoryFor(all.length));
         return all;
     }
 

@@ -115,6 +115,18 @@ final class MemoryBudget {
             }
         }
 
+        /** Returns the part of a reservation that has turned out to be unnecessary. */
+        void refund(long bytes) {
+            lock.lock();
+            try {
+                held -= bytes;
+                used -= bytes;
+                released.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
         /** Returns everything that this account holds. */
         void release() {
             if (held > 0) {

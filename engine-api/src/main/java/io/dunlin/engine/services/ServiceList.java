@@ -59,9 +59,15 @@ final class ServiceList {
     }
 
     private byte[] text(SwarmService service, SpecWriter writer) {
-        // The revision covers all changes by users. The rest is what the managers change by themselves.
+        // The revision covers all changes that users make to the service. The managers change the rest by themselves,
+        // and drop a previous definition when something that it uses is removed.
         List<Object> state = List.of(
-                service.revision(), service.update(), service.tasksChanged(), service.networks(), service.published());
+                service.revision(),
+                service.update(),
+                service.tasksChanged(),
+                service.networks(),
+                service.published(),
+                service.previous().isPresent());
         Entry cached = entries.get(service.id());
         if (cached != null && cached.state().equals(state)) {
             return cached.text();

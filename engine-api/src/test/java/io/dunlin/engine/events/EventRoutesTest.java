@@ -24,6 +24,10 @@ import io.dunlin.swarm.TaskSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -169,6 +173,35 @@ class EventRoutesTest {
         api.get("/events?since=2&until=1").expect(400);
         api.get("/events?since=soon").expect(400);
         api.get("/events?" + filters("{\"bogus\":[\"x\"]}")).expect(400);
+    }
+
+    @Test
+    void eventsBeforeTheFirstConnectionAreRemembered() throws IOException {
+        api.swarm().createSecret("early", CONTENT);
+        createSecret("late");
+        assertThat(past("since=0")).containsSubsequence("secret create early", "secret create late");
+    }
+
+    @Test
+    void anEngineThatDoesNotAnswerCutsTheStreamOff() throws IOException {
+        api.startEngine();
+        api.engine().handleRaw("/events", (_, _, connection) -> connection.close());
+
+        assertThatIOException().isThrownBy(() -> past("since=0"));
+        assertThat(api.log()).anyMatch(line -> line.contains("did not answer"));
+    }
+
+    @Test
+    void aSocketThatNothingListensOnIsNoEngine() throws IOException {
+        try (var stale = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            stale.bind(UnixDomainSocketAddress.of(api.engineSocket()));
+        }
+        try {
+            createSecret("one");
+            assertThat(past("since=0")).contains("secret create one");
+        } finally {
+            Files.delete(api.engineSocket());
+        }
     }
 
     @Test

@@ -150,6 +150,26 @@ class LogRoutesTest {
     }
 
     @Test
+    void followingJoinsALineAcrossPollsAndWritesTheLastPieceAtTheEnd() throws IOException {
+        String first = create(image("one"), Replicas.of(1), 1).getFirst().id();
+        runner.log(first, List.of(line(1, false, "grü")));
+        try (Connection service = api.stream(LOGS + "&follow=1")) {
+            assertThat(frame(service)).isEqualTo("1:one\n");
+            runner.log(first, List.of(line(2, false, "ß\n"), line(3, false, "finished")));
+            assertThat(frame(service)).isEqualTo("1:grüß\n");
+
+            api.swarm().updateService(null, "web", web -> web.tasks(image("two")));
+            assertThat(List.of(frame(service), frame(service))).containsExactlyInAnyOrder("1:finished", "1:two\n");
+
+            await(() -> running().size() == 1);
+            runner.log(running().getFirst().id(), List.of(line(4, false, "a\n"), line(5, false, "removed")));
+            assertThat(frame(service)).isEqualTo("1:a\n");
+            api.swarm().removeService(null, "web");
+            assertThat(rest(service)).containsExactly("1:removed");
+        }
+    }
+
+    @Test
     void anUnreachableNodeIsReportedAndTheOthersGoOn() throws IOException {
         api.memory().worker("host2");
         List<SwarmTask> tasks = create(image("nginx"), Replicas.onEveryNode(), 2);

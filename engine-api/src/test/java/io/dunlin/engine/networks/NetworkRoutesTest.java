@@ -180,6 +180,23 @@ class NetworkRoutesTest {
         api.post("/networks/prune" + filters("{'until':['soon']}")).expect(400);
     }
 
+    @Test
+    void removalSparesTheDockerNetworksThatAUserHasCreated() throws IOException {
+        var engine = new EngineNetworks(api.startEngine());
+        for (String name : List.of("removed", "pruned")) {
+            create(name, "").expect(201);
+            engine.addStandIn(name);
+            engine.add("{'Name':'my-%s','Driver':'dunlin','Options':{'name':'%s'}}".formatted(name, name));
+        }
+
+        api.delete("/networks/removed").expect(204);
+        assertThat(engine.names()).containsExactly("my-removed", "dunlin-pruned", "my-pruned");
+
+        api.delete("/networks/my-removed").expect(204);
+        assertThat(prune("{}")).isEqualTo("[\"pruned\"]");
+        assertThat(engine.names()).containsExactly("my-pruned");
+    }
+
     private String prune(String filters) throws IOException {
         return api.post("/networks/prune" + filters(filters))
                 .expect(200)

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -229,6 +230,30 @@ class ApiServerTest {
 
         api.post("/echo", "{}" + " ".repeat(Client.MAX_BODY_BYTES - 2)).expect(200);
         assertThat(stalled.readToEnd()).isEmpty();
+    }
+
+    @Test
+    void aChunkedBodyHoldsOnlyTheMemoryThatItNeedsOnceItIsRead() throws Exception {
+        var read = new Semaphore(0);
+        var mayAnswer = new Semaphore(0);
+        api.router().add("POST", "/slow", request -> {
+            int length = request.body().length;
+            read.release();
+            mayAnswer.acquireUninterruptibly();
+            return Response.text(200, Integer.toString(length));
+        });
+        try {
+            for (int i = 0; i < 3; i++) {
+                hold(api.connect())
+                        .send(CHUNKED.replace("/echo", "/slow") + "2800\r\n" + " ".repeat(0x2800) + "\r\n0\r\n\r\n");
+                assertThat(read.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+            }
+        } finally {
+            mayAnswer.release(3);
+        }
+        for (Connection connection : held) {
+            assertThat(connection.readReply()).hasToString("200 10240");
+        }
     }
 
     @Test

@@ -236,6 +236,19 @@ class ServiceRoutesTest {
     }
 
     @Test
+    void theListDropsAPreviousSpecWhoseSecretHasBeenRemoved() throws IOException {
+        services.create(spec("web", "Secrets", "[{'SecretName':'pw'}]", "/Mode/Replicated/Replicas", "0"));
+        services.update("web", "Secrets", "[]");
+        await(() -> !listed("web").at("/UpdateStatus/State").asText().equals("updating"));
+        assertThat(listed("web").has("PreviousSpec")).isTrue();
+
+        services.swarm.removeSecret("pw");
+
+        assertThat(services.inspect("web").has("PreviousSpec")).isFalse();
+        assertThat(listed("web").has("PreviousSpec")).isFalse();
+    }
+
+    @Test
     void anOlderClientKeepsTheFieldsThatItDoesNotKnow() throws IOException {
         ObjectNode known = spec("web", "Healthcheck", "{'Retries':2}", "Privileges", "{}");
         ServiceDefinition before = services.create(with(

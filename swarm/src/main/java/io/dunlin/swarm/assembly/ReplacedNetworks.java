@@ -59,7 +59,7 @@ final class ReplacedNetworks {
             }
             return true;
         } catch (IOException e) {
-            return !(e instanceof RejectedException);
+            return !(e instanceof RejectedException rejection && rejection.isUnknownNetwork(name));
         }
     }
 

@@ -96,8 +96,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         try {
             return describe(member.network(name), List.of(), RevisionCheck.UNKNOWN);
         } catch (RejectedException e) {
-            // The managers' reply has no code, and they also reject requests for other reasons.
-            if (String.valueOf(e.getMessage()).contains("network " + name + " not found")) {
+            if (e.isUnknownNetwork(name)) {
                 throw notFound(name);
             }
             throw e;

@@ -3,6 +3,8 @@ package io.dunlin.swarm.assembly;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.WorkloadEndpoints;
@@ -20,8 +22,10 @@ import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,28 @@ class ReplacedNetworksTest {
                 mayStop.complete(null);
             }
         }
+    }
+
+    @Test
+    void onlyAnAnswerThatANetworkIsUnknownMeansThatItDoesNotExist() {
+        assertThat(mayExist(new RejectedException("network shop not found: create it on a manager")))
+                .isFalse();
+        assertThat(mayExist(new RejectedException("the certificate has expired")))
+                .isTrue();
+        assertThat(mayExist(RejectedException.removed("h2"))).isTrue();
+        assertThat(mayExist(new IOException("no manager is reachable"))).isTrue();
+    }
+
+    @SuppressWarnings("NullAway") // the lookup does not use the reconciler
+    private static boolean mayExist(IOException answer) {
+        var member = (ClusterMember) Proxy.newProxyInstance(
+                ClusterMember.class.getClassLoader(), new Class<?>[] {ClusterMember.class}, (_, method, _) -> {
+                    if (method.getName().equals("assignments")) {
+                        return Optional.empty();
+                    }
+                    throw answer;
+                });
+        return new ReplacedNetworks(member, null, _ -> {}).mayExist("shop");
     }
 
     private static SwarmNetwork deploy(Swarm swarm) throws IOException {
