@@ -337,7 +337,10 @@ final class DockerHost implements AutoCloseable {
         var command = new ArrayList<>(List.of("run", "--detach", "--network", network, "--name", name));
         command.addAll(List.of(options));
         command.addAll(List.of(
-                "busybox", "sh", "-c", "mkdir /www && echo " + name + " > /www/index.html && exec httpd -f -h /www"));
+                "busybox",
+                "sh",
+                "-c",
+                "mkdir -p /www && echo " + name + " > /www/index.html && exec httpd -f -h /www"));
         docker(command.toArray(String[]::new));
     }
 

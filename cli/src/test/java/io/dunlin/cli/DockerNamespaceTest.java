@@ -271,9 +271,14 @@ class DockerNamespaceTest {
         one().killNode();
         one().startNode();
         awaitAnswer(two(), "asker", "http://rock/", "lasting");
+        // The daemon starts this container before it serves its API.
+        one().serve("backend", "revived", "--restart", "always");
+        one().docker("stop", "-t", "0", "revived");
         one().killDaemon();
         one().startDaemon();
         awaitAnswer(two(), "asker", "http://lasting/", "lasting");
+        awaitAnswer(two(), "asker", "http://revived/", "revived");
+        one().docker("rm", "--force", "revived");
         one().killDaemon();
         one().killNode();
         one().startNode();

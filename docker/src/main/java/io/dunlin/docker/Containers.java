@@ -1,6 +1,7 @@
 package io.dunlin.docker;
 
 import io.dunlin.docker.dns.ContainerDns;
+import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Endpoint;
@@ -63,8 +64,7 @@ final class Containers {
     String attach(Attachment created, String sandbox) throws IOException {
         detach(created); // If Docker is retrying a Join call whose response was lost, undo the earlier call.
         OverlayNetwork overlay = networks.overlay(created.network());
-        Map<String, Engine.Attached> known =
-                engine.network(created.network()).map(Engine.Network::attached).orElse(Map.of());
+        Map<String, Engine.Attached> known = endpointsUnlessStarting(created.network());
         String container = Optional.ofNullable(known.get(created.endpoint()))
                 .map(Engine.Attached::name)
                 .orElse("");
@@ -79,6 +79,26 @@ final class Containers {
         dns.join(joined.reservation(), member(joined, overlay));
         Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(container, joined));
         return device;
+    }
+
+    private Map<String, Engine.Attached> endpoints(String network) throws IOException {
+        return engine.network(network).map(Engine.Network::attached).orElse(Map.of());
+    }
+
+    /**
+     * Returns a network's endpoints, or none while the daemon is starting. The daemon starts the containers that have a
+     * restart policy before it serves its API, so their names are not available until they have been attached.
+     */
+    private Map<String, Engine.Attached> endpointsUnlessStarting(String network) throws IOException {
+        try {
+            return endpoints(network);
+        } catch (DaemonUnreachableException e) {
+            // A daemon that answers is only busy. It may be starting a task, whose isolation depends on its name.
+            if (engine.isServing()) {
+                throw e;
+            }
+            return Map.of();
+        }
     }
 
     private static ContainerDns.Member member(Attachment joined, OverlayNetwork overlay) {
@@ -145,8 +165,12 @@ final class Containers {
     /** Waits until a container has started, and then applies its aliases and records its interface name. */
     private void finishSetup(String container, Attachment joined) {
         try {
-            Engine.Container started = engine.container(container, START_TIMEOUT);
-            List<String> aliases = started.aliases().getOrDefault(joined.network(), List.of());
+            String name = container.isEmpty() ? lookUpName(joined) : container;
+            Engine.Container started = engine.container(name, START_TIMEOUT);
+            var aliases = new ArrayList<>(started.aliases().getOrDefault(joined.network(), List.of()));
+            if (container.isEmpty() && !aliases.contains(name)) {
+                aliases.add(name); // The endpoint has a derived name, which cannot be changed.
+            }
             Endpoint endpoint = attached.get(joined.reservation());
             if (endpoint == null) {
                 return; // the container has already stopped
@@ -165,6 +189,14 @@ final class Containers {
                 recordIncomplete(joined, e, () -> finishSetup(container, joined));
             }
         }
+    }
+
+    private String lookUpName(Attachment joined) throws IOException {
+        Engine.Attached listed = endpoints(joined.network()).get(joined.endpoint());
+        if (listed == null) {
+            throw new IOException("the Docker daemon does not list it in its network");
+        }
+        return listed.name();
     }
 
     private void recordIncomplete(Attachment joined, Exception failure, Runnable again) {

@@ -68,6 +68,16 @@ public record Engine(EngineClient client) {
                 .isEmpty();
     }
 
+    /** Returns whether the daemon serves its API, which it does not until it has finished starting. */
+    public boolean isServing() throws IOException {
+        try {
+            var _ = client.get("/version", QUERY_TIMEOUT);
+            return true;
+        } catch (DaemonUnreachableException _) {
+            return false;
+        }
+    }
+
     /** Returns the daemon's major version. */
     public int majorVersion() throws IOException {
         String version = client.get("/version", QUERY_TIMEOUT).path("Version").asText();

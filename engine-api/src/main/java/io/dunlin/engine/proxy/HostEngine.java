@@ -215,9 +215,9 @@ public final class HostEngine {
         }
         return path.filter(Files::exists)
                 .orElseThrow(() -> new NoEngineException(
-                        "this request needs a container engine, but the host has none"
+                        "this request needs a container engine, but none is running"
                                 + path.map(missing -> " at " + missing).orElse("")
-                                + ": install and start Docker Engine; without it, only swarm commands work",
+                                + ": start Docker Engine, or install it; without it, only swarm commands work",
                         null));
     }
 

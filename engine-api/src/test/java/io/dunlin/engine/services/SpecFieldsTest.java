@@ -272,6 +272,14 @@ class SpecFieldsTest {
     }
 
     @Test
+    void aSettingAmongTheLabelsOfTheContainersGivesAWarning() throws IOException {
+        ObjectNode spec = spec("web", "Labels", "{'io.dunlin.strategy':'least-flows'}");
+
+        assertThat(services.post(spec).expect(201).json().path("Warnings").toString())
+                .contains("deploy.labels");
+    }
+
+    @Test
     void whatCannotBeHonoredIsRefusedByName() throws IOException {
         String refusals = """
                 /Surprise | 1 | does not support Surprise

@@ -91,6 +91,15 @@ public final class LabelFields implements Subject {
 
     @Override
     public void read(Draft draft) {
+        String misplaced = Draft.CONTAINER + LABELS;
+        if (draft.written(misplaced)
+                .propertyStream()
+                .anyMatch(label -> label.getKey().startsWith(PREFIX))) {
+            draft.warn(
+                    misplaced,
+                    "has " + PREFIX
+                            + "* labels, which have no effect on containers: set them on the service, with --label or deploy.labels");
+        }
         var labels = new TreeMap<>(draft.service().labels());
         labels.keySet().removeIf(key -> !key.startsWith(PREFIX));
         var settings = new HashMap<String, String>();

@@ -94,7 +94,8 @@ public final class LinuxException extends IOException {
             case "open_tree", "move_mount", "mount", "umount" -> "needs Linux 5.2 or later, and CAP_SYS_ADMIN";
             case "bind" ->
                 switch (errno) {
-                    case EADDRINUSE -> "another socket is bound to that port; find its process with 'ss -lunp'";
+                    case EADDRINUSE ->
+                        "another socket is bound to that port; find its process with 'ss -lunp'. If none is listed, the port may belong to a kernel VXLAN device, such as those of Docker's swarm mode";
                     case EADDRNOTAVAIL -> "no interface has that address";
                     case EACCES -> "ports below 1024 need CAP_NET_BIND_SERVICE";
                     default -> null;

@@ -288,9 +288,10 @@ class LinuxUdpSocketTest {
         int port = one.localAddress().getPort();
         assertThatThrownBy(() -> LinuxUdpSocket.open(ONE, port))
                 .isInstanceOf(LinuxException.class)
-                .hasMessage("bind 127.0.0.1:" + port
-                        + ": EADDRINUSE (address in use): another socket is bound to that port; "
-                        + "find its process with 'ss -lunp'");
+                .hasMessage(
+                        "bind 127.0.0.1:" + port
+                                + ": EADDRINUSE (address in use): another socket is bound to that port; "
+                                + "find its process with 'ss -lunp'. If none is listed, the port may belong to a kernel VXLAN device, such as those of Docker's swarm mode");
     }
 
     @Test
