@@ -22,6 +22,7 @@ import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,7 @@ class ReplacedNetworksTest {
     }
 
     @Test
-    void newTasksJoinTheNewNetworkWhileOldTasksAreStillInItsPredecessor() throws IOException {
+    void newTasksJoinTheNewNetworkOnceTheOldTasksHaveLeftItsPredecessor() throws IOException {
         try (MemorySwarm nodes = MemorySwarm.start().runs(new SlowToStop())) {
             try {
                 Swarm swarm = nodes.manager("h1").swarm();
@@ -82,6 +83,9 @@ class ReplacedNetworksTest {
                 swarm.removeNetwork("shop", true);
                 SwarmNetwork second = deploy(swarm);
 
+                await(() -> waitsFor(swarm), () -> waitsFor(swarm).contains("shop"));
+                assertThat(started).hasSize(1);
+                mayStop.complete(null);
                 await(() -> started.size() == 2);
                 assertThat(second.subnets()).isNotEqualTo(first.subnets());
                 assertThat(second.subnets().getFirst().contains(started.getLast()))
@@ -112,6 +116,14 @@ class ReplacedNetworksTest {
                     throw answer;
                 });
         return new ReplacedNetworks(member, null, _ -> {}).mayExist("shop");
+    }
+
+    private static String waitsFor(Swarm swarm) {
+        try {
+            return swarm.service(null, "app").waitsFor();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static SwarmNetwork deploy(Swarm swarm) throws IOException {
