@@ -181,7 +181,8 @@ class SwarmTutorialNamespaceTest {
 
     /**
      * Returns the lines of an output without what differs between runs: tokens, IDs, times, column widths, the progress
-     * messages of a slow command, and whether host1 or host2 has received a task.
+     * messages of a slow command, whether host1 or host2 has received a task, and whether the reconnected host's old
+     * task is still a backend when the service is removed.
      */
     private static List<String> normalize(String output) {
         return TOKEN.matcher(output)
@@ -191,6 +192,7 @@ class SwarmTutorialNamespaceTest {
                 .replaceAll("\\b[a-z0-9]{25}\\b", "ID")
                 .replaceAll("\\bhello\\.\\d(\\.[a-z0-9]{6})?", "TASK")
                 .replaceAll("(\\d+ (s|min) )+ago", "TIME")
+                .replaceAll("(removed: .*) [34] of 4 backends", "$1 3 of 3 backends")
                 .replaceAll("host[12] running", "HOST running")
                 .lines()
                 .map(String::strip)

@@ -267,13 +267,16 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
         endpoints.forEach((name, addresses) -> {
+            // A virtual IP belongs to its service. A claim that arrived after the service was removed, or lost in a
+            // restore, would allocate the address to this node for good.
+            if (HolderNames.isVips(name)) {
+                return;
+            }
             AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
             expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
-            if (!HolderNames.isVips(name)) { // A virtual IP belongs to its service and is released with it.
-                held.put(endpoint, claimed);
-            }
+            held.put(endpoint, claimed);
             claim(endpoint, claimed);
         });
     }
