@@ -79,6 +79,7 @@ class ConsumersTest {
         assertThat(run(build("spring-boot-4"), SPRING, Part.values()))
                 .containsExactlyInAnyOrder(
                         "spring-boot-4.2.0",
+                        "netty-transport-4.2.20.Final",
                         "jackson-databind-3.1.8",
                         "jackson-databind-2.21.8",
                         "jackson-dataformat-yaml-2.21.8",
@@ -112,6 +113,7 @@ class ConsumersTest {
                         "jackson-databind-2.12.7",
                         "jackson-dataformat-yaml-2.12.7",
                         "snakeyaml-1.27",
+                        "netty-transport-4.2.18.Final",
                         "caffeine-3.1.8",
                         "micrometer-core-1.12.13",
                         "bcpkix-jdk18on-1.78.1",
