@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.addresses.HolderNames;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,6 +101,18 @@ class ManagedAddressesTest {
         await(() -> addresses.refusal(NETWORK, "attached").isPresent());
         assertThat(addresses.attach(NETWORK, "attached", List.of())).containsExactly(IpAddress.parse("10.0.0.99"));
         assertThat(addresses.refusal(NETWORK, "attached")).isEmpty();
+    }
+
+    /** The managers know no such service, as after its removal or a restore. */
+    @Test
+    void neverClaimsTheVirtualIpOfAService() throws IOException {
+        addresses.claimStatic(NETWORK, Map.of(HolderNames.ofVips("lost"), List.of(IpAddress.parse("10.0.0.80"))));
+        // Claims are sent in order, so the first one would have arrived before this one.
+        addresses.claimStatic(NETWORK, Map.of("static", List.of(IpAddress.parse("10.0.0.81"))));
+
+        await(() -> part.assignments().orElseThrow().view().endpoints().stream()
+                .anyMatch(endpoint -> endpoint.name().equals("static")));
+        assertThat(granted()).containsExactly("attached", "forgotten", "late", "static");
     }
 
     @Test
