@@ -154,12 +154,6 @@ public final class JsonFields {
         return Duration.ofNanos(integer(name));
     }
 
-    /** Returns a duration that is given in nanoseconds, and may be zero, unless the field is absent. */
-    public Optional<Duration> optionalDuration(String name) {
-        Duration value = duration(name);
-        return has(name) ? Optional.of(value) : Optional.empty();
-    }
-
     /** Returns the bytes of a Base64 string, or none if the field is absent. */
     public byte[] bytes(String name) {
         String text = string(name).replace("\r", "").replace("\n", "");

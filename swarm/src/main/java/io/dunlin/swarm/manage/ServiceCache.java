@@ -19,7 +19,7 @@ final class ServiceCache {
     private final Map<String, Parsed> byId = new ConcurrentHashMap<>();
 
     /**
-     * What can be derived from a service's entry alone.
+     * The values that depend only on a service's entry.
      *
      * @param previous the previous definition, without its network
      * @param error the message for users if the settings are unreadable, or an empty string
