@@ -171,7 +171,7 @@ class LogRoutesTest {
 
     @Test
     void anUnreachableNodeIsReportedAndTheOthersGoOn() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         List<SwarmTask> tasks = create(image("nginx"), Replicas.onEveryNode(), 2);
         api.memory().cutOff("host2");
 
@@ -191,7 +191,7 @@ class LogRoutesTest {
 
     @Test
     void aNodeThatHangsDelaysOnlyItsOwnTasks() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         List<SwarmTask> tasks = create(image("nginx"), Replicas.onEveryNode(), 2);
         CompletableFuture<Void> gate = runner.holdLog(tasks.getFirst().id());
         try (Connection connection = api.stream(LOGS + "&follow=1")) {

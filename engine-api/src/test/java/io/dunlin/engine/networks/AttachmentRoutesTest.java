@@ -27,7 +27,7 @@ class AttachmentRoutesTest {
 
     AttachmentRoutesTest() throws IOException {
         api = ApiFixture.start();
-        worker = api.serve(api.memory().worker("host2"));
+        worker = api.serve(api.worker("host2"));
         engine = api.startEngine();
         networks = new EngineNetworks(engine);
         id = api.swarm().createNetwork(SwarmNetworkSpec.named("open")).id();

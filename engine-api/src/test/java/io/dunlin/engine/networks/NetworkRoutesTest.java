@@ -208,7 +208,7 @@ class NetworkRoutesTest {
     @Test
     void aWorkerFindsANetworkThatItHasNotJoinedButCannotChangeIt() throws IOException {
         String id = api.swarm().createNetwork(SwarmNetworkSpec.named("back")).id();
-        ApiClient worker = api.serve(api.memory().worker("host2"));
+        ApiClient worker = api.serve(api.worker("host2"));
 
         assertThat(worker.get("/networks").expect(200).json()).isEmpty();
         assertThat(worker.get("/networks/back").expect(200).json().path("Id").asText())

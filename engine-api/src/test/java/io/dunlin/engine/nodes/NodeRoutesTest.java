@@ -44,7 +44,7 @@ class NodeRoutesTest {
 
     @Test
     void filtersSelectNodes() throws IOException {
-        String id = api.memory().worker("worker2").id();
+        String id = api.worker("worker2").id();
         api.swarm().setLabels(id, Map.of("zone", "a"));
 
         assertThat(hostnames("{}")).containsExactlyInAnyOrder("host1", "worker2");
@@ -59,7 +59,7 @@ class NodeRoutesTest {
 
     @Test
     void aNodeIsFoundByNameOrByAPrefixOfItsId() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
 
         JsonNode manager = api.get("/nodes/" + api.node().id().substring(0, 12))
                 .expect(200)
@@ -75,7 +75,7 @@ class NodeRoutesTest {
 
     @Test
     void anUpdateReplacesTheSpecUnlessItsVersionIsStale() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         long stale = api.get("/nodes/host2").json().at("/Version/Index").asLong();
 
         update("host2", "{\"Role\":\"manager\",\"Availability\":\"drain\",\"Labels\":{\"zone\":\"a\"}}")
@@ -109,8 +109,8 @@ class NodeRoutesTest {
 
     @Test
     void onlyAWorkerIsRemovedAndOnlyByForceWhileItIsUp() throws IOException {
-        api.memory().worker("host2");
-        api.memory().manager("host3");
+        api.worker("host2");
+        api.manager("host3");
         await(() -> api.node().overlay().peers().all().size() == 2);
 
         assertThat(api.delete("/nodes/host3?force=1").expect(400).message()).contains("demoted");
@@ -122,7 +122,7 @@ class NodeRoutesTest {
 
     @Test
     void aWorkerRefusesWithDockersMessage() throws IOException {
-        ApiClient worker = api.serve(api.memory().worker("host2"));
+        ApiClient worker = api.serve(api.worker("host2"));
 
         for (String path : List.of("/nodes", "/nodes/host2", "/swarm", "/swarm/unlockkey")) {
             assertThat(worker.get(path).expect(503).message()).startsWith("This node is not a swarm manager. Worker");

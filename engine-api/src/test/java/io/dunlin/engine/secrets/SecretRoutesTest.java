@@ -69,7 +69,7 @@ class SecretRoutesTest {
             api.delete(path + "/page").expect(204);
             api.get(path + "/" + id).expect(404);
         }
-        api.serve(api.memory().worker("host2")).get("/secrets").expect(503);
+        api.serve(api.worker("host2")).get("/secrets").expect(503);
     }
 
     @Test

@@ -115,10 +115,7 @@ class ServiceRoutesTest {
         assertThat(services.shown(id.substring(0, 12)).path("Name").asText()).isEqualTo("web");
         services.api.delete("/services/" + id.substring(0, 12)).expect(200);
         assertThat(services.api.delete("/services/web").expect(404).message()).isEqualTo("service web not found");
-        services.api
-                .serve(services.api.memory().worker("host2"))
-                .get("/services")
-                .expect(503);
+        services.api.serve(services.api.worker("host2")).get("/services").expect(503);
     }
 
     @Test

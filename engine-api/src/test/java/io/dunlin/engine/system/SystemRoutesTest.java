@@ -41,7 +41,7 @@ class SystemRoutesTest {
                                 .withHeader("Builder-Version", "2")
                                 .withHeader("Swarm", "inactive"));
         api.engine().setVersions("1.24", "1.47");
-        Reply worker = api.serve(api.memory().worker("host2")).get("/_ping");
+        Reply worker = api.serve(api.worker("host2")).get("/_ping");
 
         assertThat(worker.headers().get("Swarm")).isEqualTo("active/worker");
         assertThat(worker.headers().get("Builder-Version")).isEqualTo("2");
@@ -77,7 +77,7 @@ class SystemRoutesTest {
 
     @Test
     void infoReplacesTheEnginesSwarm() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         api.startEngine()
                 .add(
                         "GET",

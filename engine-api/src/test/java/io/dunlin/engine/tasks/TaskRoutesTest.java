@@ -112,12 +112,12 @@ class TaskRoutesTest {
             assertThat(api.get("/tasks/" + name).expect(200).json()).isEqualTo(task);
         }
         assertThat(api.get("/tasks/web").expect(404).message()).isEqualTo("task web not found");
-        api.serve(api.memory().worker("host2")).get("/tasks").expect(503);
+        api.serve(api.worker("host2")).get("/tasks").expect(503);
     }
 
     @Test
     void filtersSelectAsInDocker() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         api.swarm().createService(web(image("nginx"), Replicas.onEveryNode()).label("stack", "shop"));
         api.swarm().createService(web(image("redis"), Replicas.of(2)).spec(ServiceSpec.named("db")));
         String id = awaitStates("{}", RUNNING, RUNNING, RUNNING, RUNNING)
@@ -174,7 +174,7 @@ class TaskRoutesTest {
 
     @Test
     void aTaskOnANodeThatIsDownIsNotRunning() throws IOException {
-        api.memory().worker("host2");
+        api.worker("host2");
         api.swarm().createService(web(image("nginx"), Replicas.onEveryNode()));
         awaitStates(WEB, RUNNING, RUNNING);
         api.memory().cutOff("host2");
@@ -234,8 +234,8 @@ class TaskRoutesTest {
 
     @Test
     void aGlobalUpdateListsEveryNodeFromItsStart() throws IOException {
-        api.memory().worker("host2");
-        api.memory().worker("host3");
+        api.worker("host2");
+        api.worker("host3");
         Replicas slow = Replicas.onEveryNode().update(UpdatePolicy.DEFAULT.delay(Duration.ofHours(1)));
         api.swarm().createService(web(image("one"), slow));
         awaitStates(CURRENT, RUNNING, RUNNING, RUNNING);
