@@ -77,6 +77,7 @@ class ArchitectureTest {
             "NodeNetworks",
             "NodeProblems",
             "NetworkPeers",
+            "NodePaths",
             "NodePeers",
             "NodeSockets",
             "OverlayNetwork",

@@ -14,8 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeOptions {
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
-    public static final NodeOptions DEFAULT =
-            new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0, PortPolicy.AUTO);
+    public static final NodeOptions DEFAULT = new NodeOptions(
+            null,
+            GatewayRules.DEFAULT,
+            Duration.ofSeconds(5),
+            0,
+            PortPolicy.AUTO,
+            RelayOptions.DEFAULT,
+            LinkOptions.DEFAULT);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -25,14 +31,20 @@ public final class NodeOptions {
     private final long bufferLimit;
 
     private final PortPolicy ports;
+    private final RelayOptions relay;
+    private final LinkOptions links;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
             GatewayRules gateway,
             Duration drainTimeout,
             long bufferLimit,
-            PortPolicy ports) {
+            PortPolicy ports,
+            RelayOptions relay,
+            LinkOptions links) {
         this.ports = ports;
+        this.relay = relay;
+        this.links = links;
         this.advertise = advertise;
         this.gateway = gateway;
         this.drainTimeout = drainTimeout;
@@ -44,7 +56,7 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports);
+        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -65,7 +77,7 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports);
+        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links);
     }
 
     /**
@@ -85,17 +97,40 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
-        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports);
+        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links);
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
     public NodeOptions ports(PortPolicy policy) {
-        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, Objects.requireNonNull(policy));
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, Objects.requireNonNull(policy), relay, links);
     }
 
     /** Returns whether the node may listen on free ports. */
     public PortPolicy ports() {
         return ports;
+    }
+
+    /** Sets the limits on the traffic that the node relays between other members. */
+    public NodeOptions relay(RelayOptions limits) {
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, Objects.requireNonNull(limits), links);
+    }
+
+    /** Returns the limits on the traffic that the node relays between other members. */
+    public RelayOptions relay() {
+        return relay;
+    }
+
+    /** Sets the TLS port and the proxy for the TCP links of nodes that cannot be dialed. */
+    public NodeOptions links(LinkOptions settings) {
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, Objects.requireNonNull(settings));
+    }
+
+    /** Returns the settings for TCP links. */
+    public LinkOptions links() {
+        return links;
     }
 
     BufferBudget newBufferBudget() {
@@ -113,7 +148,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports);
+        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links);
     }
 
     /** Returns the gateway rules with the node's data-path and gossip ports blocked. */
@@ -172,18 +207,22 @@ public final class NodeOptions {
                 && gateway.equals(that.gateway)
                 && drainTimeout.equals(that.drainTimeout)
                 && bufferLimit == that.bufferLimit
-                && ports == that.ports;
+                && ports == that.ports
+                && relay.equals(that.relay)
+                && links.equals(that.links);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports);
+        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links);
     }
 
     @Override
     public String toString() {
         return "advertise " + (advertise == null ? "none" : advertise) + ", gateway " + gateway + ", drain timeout "
                 + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit)
-                + (ports == PortPolicy.AUTO ? "" : ", ports " + ports);
+                + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
+                + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
+                + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links);
     }
 }

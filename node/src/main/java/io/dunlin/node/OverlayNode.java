@@ -452,6 +452,11 @@ public final class OverlayNode implements AutoCloseable {
         return new NodePeers(context);
     }
 
+    /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */
+    public NodePaths paths() {
+        return new NodePaths(context);
+    }
+
     private List<String> outdatedMembers() {
         synchronized (context.lock()) {
             return context.peers().vteps().outdated();

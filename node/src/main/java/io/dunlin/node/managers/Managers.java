@@ -1,8 +1,11 @@
 package io.dunlin.node.managers;
 
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +40,24 @@ public interface Managers {
      * and this node is responsible for starting it.
      */
     void onKeyRotationRequested(Runnable rotate);
+
+    /** Returns whether this node must stay at its advertised address even if it cannot be dialed, as a manager must. */
+    default boolean isPinned() {
+        return false;
+    }
+
+    /**
+     * Returns further addresses at which members accept links, such as the managers' port. They are dialed if the gossip
+     * seeds cannot be reached. Does not block.
+     */
+    default List<HostPort> linkSeeds() {
+        return List.of();
+    }
+
+    /** Returns the managers' addresses, to which this node splices the connections of other nodes. Does not block. */
+    default List<InetSocketAddress> managerAddresses() {
+        return List.of();
+    }
 
     /** Stops sending requests to the managers. The node's allocations remain in the swarm's state. Idempotent. */
     void stop();
