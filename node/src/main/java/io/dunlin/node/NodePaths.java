@@ -46,6 +46,21 @@ public final class NodePaths {
         return Optional.empty();
     }
 
+    /** Returns how many times the path to a peer has changed since the node started. */
+    public long changes() {
+        return 0;
+    }
+
+    /** Returns the number of pairs of members for which this node currently relays. */
+    public int relayedPairs() {
+        return 0;
+    }
+
+    /** Returns the address on which the node accepts links over TLS, if {@link LinkOptions#tlsListen} is set. */
+    public Optional<InetSocketAddress> tlsAddress() {
+        return Optional.empty();
+    }
+
     /** Returns the result of the latest dial-back check, with the current links. Does not block. */
     public Reachability reachability() {
         return Reachability.UNKNOWN;

@@ -51,6 +51,7 @@ public final class OverlayNode implements AutoCloseable {
     /** The source of randomness for keys and other values that must be unpredictable. */
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
+    private final NodeOptions options;
     private final NodeContext context;
     private final ShutdownSequence shutdown = new ShutdownSequence();
     private final HealthChecks health;
@@ -135,6 +136,7 @@ public final class OverlayNode implements AutoCloseable {
             Platform platform,
             LongSupplier nanoClock)
             throws IOException {
+        this.options = options;
         try {
             this.context = new NodeContext(
                     config,
@@ -215,6 +217,11 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns the configuration that the node was started with. */
     public NodeConfig config() {
         return context.config();
+    }
+
+    /** Returns the options that the node was started with. */
+    public NodeOptions options() {
+        return options;
     }
 
     /** Returns the node's name. */

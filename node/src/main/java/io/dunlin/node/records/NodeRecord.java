@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * version (1) │ the cluster's data-path port (2) │ VTEPs: count (1), each: 4 or 6 (1), address (4 or 16)
  * since version 2: discriminator (4)
  * since version 3: flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
+ * since version 4: if the node supports paths: X25519 public key (32), underlay MTU (2), 0 to 4 further addresses
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A node
- * on a free port lists only the unspecified address as its VTEP. Readers of older versions reject that address, and so
- * do not send the node's traffic to another node on the same host.
+ * on a free port, like an outbound-only node, lists only the unspecified address as its VTEP. Readers of older versions
+ * reject that address, and so do not send the node's traffic to another node that has the same address.
  *
  * @param port the UDP port of the data path on the cluster's ordinary nodes, 1 to 65,535
  * @param vteps 1 to {@value #MAX_VTEPS} underlay addresses of the node, in order of preference
@@ -24,22 +25,28 @@ import org.jspecify.annotations.Nullable;
  *     first release
  * @param reachesFreePorts whether the node can exchange packets with nodes on free ports
  * @param freePort where the node's data path listens, or null if it listens on {@code port}
+ * @param paths what peers need to reach the node on other paths than the direct one, or null if it supports none
  */
 public record NodeRecord(
         int port,
         List<IpAddress> vteps,
         int discriminator,
         boolean reachesFreePorts,
-        @Nullable FreePort freePort) {
+        @Nullable FreePort freePort,
+        @Nullable Paths paths) {
     public static final String TABLE = "node";
     static final int MAX_VTEPS = 4;
     private static final int WITHOUT_PROBES = 1;
     private static final int WITH_PROBES = 2;
     private static final int WITH_FLAGS = 3;
+    private static final int WITH_PATHS = 4;
 
     // Flags. Unknown flags are ignored.
     private static final int REACHES_FREE_PORTS = 1;
     private static final int ON_FREE_PORT = 2;
+    private static final int SUPPORTS_PATHS = 4;
+    private static final int OUTBOUND_ONLY = 8;
+    private static final int RELAYS = 16;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -54,9 +61,49 @@ public record NodeRecord(
         }
     }
 
+    /**
+     * The part of the record that punched paths, relays and links need.
+     *
+     * @param publicKey the X25519 key of this run of the node
+     * @param isOutboundOnly whether the node cannot be dialed
+     * @param relays whether the node forwards packets between other members
+     * @param mtu the MTU of the node's underlay, {@value #MIN_MTU} to 65,535 bytes
+     * @param otherAddresses up to {@value #MAX_VTEPS} further addresses at which the data path listens, on the same port
+     */
+    public record Paths(
+            Bytes publicKey, boolean isOutboundOnly, boolean relays, int mtu, List<IpAddress> otherAddresses) {
+        static final int KEY_BYTES = 32;
+        static final int MIN_MTU = 68;
+
+        public Paths {
+            otherAddresses = List.copyOf(otherAddresses);
+            if (publicKey.array().length != KEY_BYTES) {
+                throw new IllegalArgumentException(
+                        "a public key of " + publicKey.array().length + " bytes: expected " + KEY_BYTES);
+            }
+            if (mtu < MIN_MTU || mtu > 65_535) {
+                throw new IllegalArgumentException("invalid MTU " + mtu + ": expected " + MIN_MTU + " to 65535");
+            }
+            if (otherAddresses.size() > MAX_VTEPS) {
+                throw new IllegalArgumentException(
+                        otherAddresses.size() + " further addresses: expected at most " + MAX_VTEPS);
+            }
+        }
+
+        private int flags() {
+            return SUPPORTS_PATHS | (isOutboundOnly ? OUTBOUND_ONLY : 0) | (relays ? RELAYS : 0);
+        }
+    }
+
     public NodeRecord {
         vteps = List.copyOf(vteps);
         check(port, vteps);
+    }
+
+    /** Creates the record of a node that supports only direct paths. */
+    public NodeRecord(
+            int port, List<IpAddress> vteps, int discriminator, boolean reachesFreePorts, @Nullable FreePort freePort) {
+        this(port, vteps, discriminator, reachesFreePorts, freePort, null);
     }
 
     /** Creates the record of a node that does not support free ports. */
@@ -78,6 +125,13 @@ public record NodeRecord(
         return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort);
     }
 
+    /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
+    public NodeRecord with(Paths support) {
+        return support.isOutboundOnly()
+                ? new NodeRecord(port, List.of(IpAddress.ofIpv4(0)), discriminator, reachesFreePorts, null, support)
+                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support);
+    }
+
     private static void check(int port, List<IpAddress> vteps) {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("invalid data-path port " + port + ": expected 1 to 65535");
@@ -88,8 +142,10 @@ public record NodeRecord(
     }
 
     public Bytes encode() {
-        int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0) | (freePort != null ? ON_FREE_PORT : 0);
-        int version = flags != 0 ? WITH_FLAGS : discriminator != 0 ? WITH_PROBES : WITHOUT_PROBES;
+        int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
+                | (freePort != null ? ON_FREE_PORT : 0)
+                | (paths != null ? paths.flags() : 0);
+        int version = version(flags);
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
         if (version >= WITH_PROBES) {
             out.number(discriminator, Integer.BYTES);
@@ -100,7 +156,18 @@ public record NodeRecord(
         if (freePort != null) {
             out.number(freePort.port(), 2).addresses(freePort.addresses());
         }
+        if (paths != null) {
+            out.raw(paths.publicKey()).number(paths.mtu(), 2).addresses(paths.otherAddresses());
+        }
         return out.bytes();
+    }
+
+    /** Returns the oldest version that can hold this record. */
+    private int version(int flags) {
+        if (flags != 0) {
+            return paths != null ? WITH_PATHS : WITH_FLAGS;
+        }
+        return discriminator != 0 ? WITH_PROBES : WITHOUT_PROBES;
     }
 
     /** Decodes a record, or returns empty if the bytes are malformed. */
@@ -112,10 +179,24 @@ public record NodeRecord(
         int discriminator = version >= WITH_PROBES ? (int) in.number(Integer.BYTES) : 0;
         int flags = version >= WITH_FLAGS ? (int) in.number(1) : 0;
         FreePort freePort = (flags & ON_FREE_PORT) != 0 ? freePort(in, port) : null;
-        boolean hasValidLength = version > WITH_FLAGS || version >= WITHOUT_PROBES && in.isAtEnd();
+        Paths paths = version >= WITH_PATHS && (flags & SUPPORTS_PATHS) != 0 ? paths(in, flags) : null;
+        boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PROBES && in.isAtEnd();
         return in.isMalformed() || port == 0 || !hasValidLength
                 ? Optional.empty()
-                : Optional.of(new NodeRecord(port, vteps, discriminator, (flags & REACHES_FREE_PORTS) != 0, freePort));
+                : Optional.of(
+                        new NodeRecord(port, vteps, discriminator, (flags & REACHES_FREE_PORTS) != 0, freePort, paths));
+    }
+
+    private static @Nullable Paths paths(RecordReader in, int flags) {
+        Bytes publicKey = in.raw(Paths.KEY_BYTES);
+        int mtu = (int) in.number(2);
+        List<IpAddress> addresses = in.addresses(0, MAX_VTEPS);
+        if (mtu < Paths.MIN_MTU) {
+            in.markMalformed();
+        }
+        return in.isMalformed()
+                ? null
+                : new Paths(publicKey, (flags & OUTBOUND_ONLY) != 0, (flags & RELAYS) != 0, mtu, addresses);
     }
 
     private static @Nullable FreePort freePort(RecordReader in, int clusterPort) {

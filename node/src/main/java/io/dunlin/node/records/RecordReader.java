@@ -34,6 +34,16 @@ public final class RecordReader {
         return value;
     }
 
+    /** Reads a fixed number of bytes. */
+    Bytes raw(int length) {
+        if (bytes.length - offset < length) {
+            markMalformed();
+            return Bytes.wrap(new byte[0]);
+        }
+        offset += length;
+        return Bytes.wrap(Arrays.copyOfRange(bytes, offset - length, offset));
+    }
+
     /** Reads a one-byte count, followed by 1 to {@code max} addresses. */
     public List<IpAddress> addresses(int max) {
         return addresses(1, max);

@@ -22,6 +22,11 @@ public final class RecordWriter {
         return this;
     }
 
+    RecordWriter raw(Bytes bytes) {
+        out.writeBytes(bytes.array());
+        return this;
+    }
+
     public RecordWriter addresses(List<IpAddress> addresses) {
         number(addresses.size(), 1);
         addresses.forEach(this::address);
