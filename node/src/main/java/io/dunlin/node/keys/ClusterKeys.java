@@ -10,6 +10,7 @@ import io.dunlin.ipsec.rotation.AssociationTable;
 import io.dunlin.ipsec.rotation.BootId;
 import io.dunlin.ipsec.rotation.GenerationWatch;
 import io.dunlin.ipsec.rotation.KeyId;
+import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingException;
 import io.dunlin.ipsec.rotation.KeyRingFile;
@@ -131,6 +132,7 @@ public final class ClusterKeys {
     /** The names of the live nodes that do not have an outbound security association yet. */
     private volatile List<String> peersWithoutKeys = List.of();
 
+    private volatile Map<String, KeyProtection> protection = Map.of();
     private volatile KeysStatus status = new KeysStatus(0, Instant.EPOCH, List.of(), 0);
 
     /**
@@ -228,6 +230,11 @@ public final class ClusterKeys {
 
     public KeysStatus status() {
         return status;
+    }
+
+    /** Returns how the keys are protected for each peer that this node can send encrypted packets to. Thread-safe. */
+    public Map<String, KeyProtection> protection() {
+        return protection;
     }
 
     /** Describes the keys that are still missing for encrypted traffic, or returns empty if none are. Thread-safe. */
@@ -403,6 +410,9 @@ public final class ClusterKeys {
         @Override
         public void publish(AssociationTable next) {
             table = next;
+            var shared = new HashMap<String, KeyProtection>();
+            next.outbound().keySet().forEach(peer -> shared.put(peer, KeyProtection.SHARED));
+            protection = Map.copyOf(shared);
             installAssociations();
         }
     }
