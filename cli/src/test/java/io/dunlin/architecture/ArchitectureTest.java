@@ -55,6 +55,7 @@ class ArchitectureTest {
             Map.entry("probes", Set.of("path", "peers", "records")),
             Map.entry("reconcile", Set.of("upkeep")),
             Map.entry("records", Set.of()),
+            Map.entry("routes", Set.of()),
             Map.entry("services", Set.of("path", "peers", "platform", "records")),
             Map.entry("upkeep", Set.of()),
             Map.entry("workers", Set.of("names", "path", "platform")));
