@@ -57,6 +57,7 @@ class ArchitectureTest {
             Map.entry("records", Set.of()),
             Map.entry("routes", Set.of()),
             Map.entry("services", Set.of("path", "peers", "platform", "records")),
+            Map.entry("traversal", Set.of("routes")),
             Map.entry("upkeep", Set.of()),
             Map.entry("workers", Set.of("names", "path", "platform")));
 
