@@ -49,7 +49,7 @@ class ArchitectureTest {
             Map.entry("managers", Set.of("addresses", "peers", "records")),
             Map.entry("mesh", Set.of("host")),
             Map.entry("names", Set.of()),
-            Map.entry("path", Set.of("names")),
+            Map.entry("path", Set.of("names", "routes", "transit")),
             Map.entry("peers", Set.of("platform", "records")),
             Map.entry("platform", Set.of()),
             Map.entry("probes", Set.of("path", "peers", "records")),
@@ -58,8 +58,9 @@ class ArchitectureTest {
             Map.entry("routes", Set.of()),
             Map.entry("services", Set.of("path", "peers", "platform", "records")),
             Map.entry("traversal", Set.of("routes")),
+            Map.entry("transit", Set.of("routes")),
             Map.entry("upkeep", Set.of()),
-            Map.entry("workers", Set.of("names", "path", "platform")));
+            Map.entry("workers", Set.of("names", "path", "platform", "routes", "transit")));
 
     /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
     private static final Set<String> ASSEMBLY = Set.of(

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pipeline stage that strips the VXLAN and Ethernet headers from underlay datagrams. A frame is accepted only if
  * its network is configured on this node and the sending VTEP is a member of that network. On an encrypted network, the
- * frame must also have been {@linkplain PacketBatch#isOpened decrypted}. The parsed fields remain available by packet
+ * frame must also have been {@linkplain PacketBatch#isOpened decrypted}. On other networks it must be plaintext, unless
+ * the sender is one of the {@link EncryptingVteps}. The parsed fields remain available by packet
  * index until the next batch.
  */
 public final class VxlanDecap {
@@ -20,6 +21,14 @@ public final class VxlanDecap {
     private final int[] etherType;
     private final long[] sourceMac;
     private final long[] destinationMac;
+    private final EncryptingVteps encrypting;
+
+    /** The VTEPs that may encrypt the packets of an unencrypted network, because their path requires it. */
+    @FunctionalInterface
+    public interface EncryptingVteps {
+        /** Returns whether the VTEP with these high and low 64 address bits is one of them. Must not allocate. */
+        boolean contains(long high, long low);
+    }
 
     /**
      * Creates a decapsulator.
@@ -27,6 +36,16 @@ public final class VxlanDecap {
      * @param capacity the maximum number of packets per batch
      */
     public VxlanDecap(int capacity) {
+        this(capacity, (_, _) -> false);
+    }
+
+    /**
+     * Creates a decapsulator that accepts encrypted packets for unencrypted networks from some VTEPs.
+     *
+     * @param capacity the maximum number of packets per batch
+     */
+    public VxlanDecap(int capacity, EncryptingVteps encrypting) {
+        this.encrypting = encrypting;
         network = new ForwardingTable.Network[capacity];
         etherType = new int[capacity];
         sourceMac = new long[capacity];
@@ -62,7 +81,12 @@ public final class VxlanDecap {
             return DropReason.UNKNOWN_VNI;
         }
         if (network[i].isEncrypted() != batch.isOpened(i)) {
-            return batch.isOpened(i) ? DropReason.NETWORK_NOT_ENCRYPTED : DropReason.NOT_ENCRYPTED;
+            if (!batch.isOpened(i)) {
+                return DropReason.NOT_ENCRYPTED;
+            }
+            if (!encrypting.contains(batch.peerHigh(i), batch.peerLow(i))) {
+                return DropReason.NETWORK_NOT_ENCRYPTED;
+            }
         }
         if (!table.isVtep(vni, batch.peerHigh(i), batch.peerLow(i))) {
             return DropReason.UNKNOWN_VTEP;

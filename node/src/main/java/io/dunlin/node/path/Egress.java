@@ -1,5 +1,7 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.routes.PeerPath;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
@@ -24,9 +26,13 @@ final class Egress {
     private static final byte CONSUMED = 2;
     private static final byte AWAITS_FIRST = 3;
 
+    /** The packet is sent by {@link PathEgress}, and counted like any other packet for the underlay. */
+    private static final byte ON_PATH = 4;
+
     private final int worker;
     private final UdpBatchSocket underlay;
     private final EspOutbound esp;
+    private final PathEgress paths;
     private final Counters counters;
 
     /**
@@ -44,13 +50,20 @@ final class Egress {
      */
     private final byte[] disposition;
 
-    Egress(int worker, UdpBatchSocket underlay, EspOutbound esp, Counters counters, int capacity) {
+    Egress(int worker, UdpBatchSocket underlay, Transit transit, EspOutbound esp, Counters counters, int capacity) {
         this.worker = worker;
         this.underlay = underlay;
         this.esp = esp;
+        this.paths = new PathEgress(transit, esp, capacity);
         this.counters = counters;
         this.destination = new Route.Local[capacity];
         this.disposition = new byte[capacity];
+    }
+
+    /** Empties the batch, and forgets any packets that a failure kept from being flushed. */
+    void clear(PacketBatch batch) {
+        batch.clear();
+        paths.clear();
     }
 
     void toDevice(int index, Route.Local endpoint) {
@@ -83,23 +96,25 @@ final class Egress {
 
     /**
      * Sends an overlay packet to the underlay; all overlay packets must pass through this method. If the network is
-     * encrypted, the packet is encrypted, queued until a security association exists, or dropped.
+     * encrypted or the path is not direct, the packet is encrypted, queued until a security association exists, or dropped.
      */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
-        if (network.isEncrypted()) {
+        if (network.isEncrypted() || paths.pathOf(batch, index) != null) {
             encryptToUnderlay(batch, index, nowNanos);
         } else {
             toUnderlayUnencrypted(index);
         }
     }
 
-    /**
-     * Encrypts a packet and sends it to the underlay. The caller has already checked that the packet's network is
-     * encrypted.
-     */
+    /** Encrypts a packet and sends it along the path to its VTEP. */
     void encryptToUnderlay(PacketBatch batch, int index, long nowNanos) {
         destination[index] = null;
-        disposition[index] = esp.seal(batch, index, nowNanos) ? SEND : HELD;
+        PeerPath path = paths.pathOf(batch, index);
+        if (path == null) {
+            disposition[index] = esp.seal(batch, index, 0, nowNanos) ? SEND : HELD;
+        } else {
+            disposition[index] = paths.add(batch, index, path, nowNanos) ? ON_PATH : HELD;
+        }
     }
 
     /** Returns whether the packet is waiting for a security association. */
@@ -119,6 +134,7 @@ final class Egress {
 
     /** Sends all packets that were not dropped, and updates the packet and drop counters. */
     void flush(PacketBatch batch) {
+        paths.flush(batch);
         int count = batch.count();
         int from = 0;
         while (from < count) {
@@ -185,7 +201,7 @@ final class Egress {
                 reason = batch.dropReason(i);
             }
             // coalesced segments are counted with their GRO packet
-            boolean first = !batch.isPart(i) && disposition[i] == SEND;
+            boolean first = !batch.isPart(i) && (disposition[i] == SEND || disposition[i] == ON_PATH);
             if (reason != null) {
                 counters.drop(reason);
                 hadTooBig |= reason == DropReason.UNDERLAY_TOO_BIG;

@@ -2,6 +2,8 @@ package io.dunlin.node.path;
 
 import io.dunlin.ipsec.EspOpen;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.node.routes.PathSnapshot;
+import io.dunlin.node.routes.PeerPath;
 import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
@@ -15,33 +17,45 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one UDP port. The
- * first payload bit distinguishes them: it is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the
- * worker's thread. Does not allocate, except possibly in the AEAD engine.
+ * first payload bit distinguishes them: it is set in Dunlin's SPIs and clear in a VXLAN header.
+ *
+ * <p>A peer that supports paths may send from any address, relay or link, because the SPI identifies it and the two
+ * ends may use different paths. Any other peer must send from its VTEP address.
+ *
+ * <p>Confined to the worker's thread. Does not allocate, except possibly in the AEAD engine.
  */
 final class EspInbound {
-    /** The bit in the first payload byte that distinguishes an ESP packet from a VXLAN packet. */
-    private static final int ESP = 0x80;
-
     /** The one-byte payload of a NAT keepalive packet (RFC 3948 section 2.3). */
     private static final int KEEPALIVE = 0xff;
 
     private final EspContexts contexts;
     private final Counters counters;
 
+    private @Nullable PathSnapshot paths;
+
+    // The association of the previous packet in the batch, and the path to its VTEP. A run needs only one lookup.
+    private EspContexts.@Nullable Inbound sender;
+    private @Nullable PeerPath senderPath;
+
     EspInbound(EspContexts contexts, Counters counters) {
         this.contexts = contexts;
         this.counters = counters;
     }
 
+    /** Starts a batch, to which the given routes apply. */
+    void begin(PathSnapshot current) {
+        paths = current;
+        sender = null;
+    }
+
     /**
-     * Decrypts an ESP packet and marks it as decrypted, or drops it if decryption fails. Other packets are left
-     * unchanged. Afterwards the packet is expected to start with a VXLAN header.
+     * Decrypts an ESP packet and marks it as decrypted, or drops it if decryption fails. Afterwards the packet is
+     * expected to start with a VXLAN header, and its peer is the VTEP of its security association.
+     *
+     * @param isIndirect whether the packet arrived through a relay, over a link or at a further local address
      */
-    void decrypt(PacketBatch batch, int index) {
-        if (batch.length(index) == 0 || batch.memory().u8(batch.start(index)) < ESP) {
-            return;
-        }
-        DropReason fault = fault(batch, index);
+    void decrypt(PacketBatch batch, int index, boolean isIndirect) {
+        DropReason fault = fault(batch, index, isIndirect);
         if (fault != null) {
             batch.drop(index, fault);
         } else {
@@ -50,7 +64,7 @@ final class EspInbound {
         }
     }
 
-    private @Nullable DropReason fault(PacketBatch batch, int index) {
+    private @Nullable DropReason fault(PacketBatch batch, int index, boolean isIndirect) {
         Memory memory = batch.memory();
         int offset = batch.start(index);
         int length = batch.length(index);
@@ -61,12 +75,21 @@ final class EspInbound {
             return DropReason.ESP_MALFORMED;
         }
         EspContexts.Inbound from = contexts.inbound(EspHeader.spi(memory, offset));
-        if (from == null || from.low() != batch.peerLow(index) || from.high() != batch.peerHigh(index)) {
+        if (from == null) {
+            return DropReason.ESP_UNKNOWN_SPI;
+        }
+        PeerPath path = pathOf(from);
+        boolean isDirect = !isIndirect && from.low() == batch.peerLow(index) && from.high() == batch.peerHigh(index);
+        if (!isDirect && path == null) {
             return DropReason.ESP_UNKNOWN_SPI;
         }
         int payload = from.open().open(memory, offset, length, IpProtocol.UDP);
         if (payload < 0) {
             return reason(payload);
+        }
+        if (path != null && !(isDirect && path.isDirect())) {
+            path.markActive();
+            batch.setPeer(index, from.high(), from.low());
         }
         int udp = offset + EspHeader.LENGTH;
         if (!UdpHeader.checkLength(payload)) {
@@ -84,6 +107,15 @@ final class EspInbound {
         batch.strip(index, EspRoom.BEFORE);
         batch.resize(index, datagram - UdpHeader.LENGTH);
         return null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // contexts are compared by identity
+    private @Nullable PeerPath pathOf(EspContexts.Inbound from) {
+        if (from != sender && paths != null) {
+            sender = from;
+            senderPath = paths.ofVtep(from.high(), from.low());
+        }
+        return senderPath;
     }
 
     private static DropReason reason(int failure) {

@@ -37,10 +37,11 @@ final class EspOutbound {
      * Encrypts a VXLAN packet for its destination VTEP. If the packet is a segmented GSO packet, each segment is
      * encrypted.
      *
+     * @param header the number of uninitialized bytes to leave in front of each ESP packet, for a relay header
      * @return false if the packet was queued because there is no security association yet; the caller must then neither
      *     send it nor count it as dropped
      */
-    boolean seal(PacketBatch batch, int index, long nowNanos) {
+    boolean seal(PacketBatch batch, int index, int header, long nowNanos) {
         int datagrams = batch.segments(index);
         EspContexts.Outbound to = contexts.outbound(batch.peerHigh(index), batch.peerLow(index));
         if (to == null) {
@@ -63,8 +64,9 @@ final class EspOutbound {
             int at = batch.prepend(index, EspRoom.BEFORE);
             batch.resize(index, EspRoom.sealed(packet));
             seal(to.seal(), batch.memory(), at + EspHeader.LENGTH, packet, at, sourcePort, sequence);
+            batch.prepend(index, header);
         } else {
-            sealSegments(to.seal(), batch, index, sourcePort, sequence);
+            sealSegments(to.seal(), batch, index, header, sourcePort, sequence);
         }
         counters.add(Counter.ESP_SEALED, datagrams);
         return true;
@@ -76,20 +78,21 @@ final class EspOutbound {
      * next segment, which are saved and restored. The AEAD engine therefore receives each segment as one contiguous
      * buffer in a single call.
      */
-    private static void sealSegments(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
+    private static void sealSegments(
+            EspSeal context, PacketBatch batch, int index, int header, int sourcePort, long sequence) {
         Memory memory = batch.memory();
         int datagrams = batch.segments(index);
         int headerLength = batch.headLength(index);
         batch.laySideBySide(
                 index,
-                EspRoom.sealed(headerLength + batch.segmentSize(index)),
-                EspRoom.sealed(headerLength + batch.bodyLength(index, datagrams - 1)));
+                header + EspRoom.sealed(headerLength + batch.segmentSize(index)),
+                header + EspRoom.sealed(headerLength + batch.bodyLength(index, datagrams - 1)));
         for (int k = 0; k < datagrams; k++) {
             int packet = headerLength + batch.bodyLength(index, k);
             int udp = batch.gather(index, k, UdpHeader.LENGTH);
             int end = udp + UdpHeader.LENGTH + packet;
             long saved = memory.hostI64(end);
-            seal(context, memory, udp, packet, batch.datagram(index, k), sourcePort, sequence + k);
+            seal(context, memory, udp, packet, batch.datagram(index, k) + header, sourcePort, sequence + k);
             memory.hostI64(end, saved);
         }
     }

@@ -1,5 +1,8 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.transit.LinkInbox;
+import io.dunlin.node.transit.Origin;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.GroCoalescer;
 import io.dunlin.vxlan.HeaderRun;
@@ -25,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The path of a packet from the underlay to a workload. Each stage processes a batch:
  * <ol>
- *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs.
+ *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs, or {@link LinkInbox} those from links.
  *   <li>{@link StandInSocket} attributes packets from a node on a free port to its stand-in address.
- *   <li>{@link EspInbound} decrypts ESP packets.
+ *   <li>{@link ArrivalStage} passes control frames and packets for other nodes to {@link Transit}, and has
+ *       {@link EspInbound} decrypt ESP packets.
  *   <li>{@link HeaderRun} detects a packet that repeats the previous packet's headers, which then skips ahead to the
  *       coalescer.
  *   <li>{@link ProbeStage} responds to the data-path probes of other nodes, and consumes responses to this node's
@@ -52,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class InboundPath {
     private final PacketBatch batch;
     private final UdpBatchSocket underlay;
-    private final EspInbound esp;
+    private final ArrivalStage arrivals;
     private final ServiceStage services;
     private final ProbeStage probes;
     private final VxlanDecap decap;
@@ -75,6 +79,19 @@ public final class InboundPath {
     private final int[] toBalanceVni;
     private int toBalanceCount;
 
+    /** Creates an inbound path that only peers on direct paths can reach. */
+    public InboundPath(
+            PacketBatch batch,
+            int worker,
+            UdpBatchSocket underlay,
+            EspContexts esp,
+            ServiceStage services,
+            Counters counters,
+            IcmpErrorLimit icmpErrors,
+            ProbeStage probes) {
+        this(batch, worker, underlay, Transit.unused(underlay, counters), esp, services, counters, icmpErrors, probes);
+    }
+
     /**
      * Creates the inbound path of one worker.
      *
@@ -84,6 +101,7 @@ public final class InboundPath {
             PacketBatch batch,
             int worker,
             UdpBatchSocket underlay,
+            Transit transit,
             EspContexts esp,
             ServiceStage services,
             Counters counters,
@@ -97,10 +115,11 @@ public final class InboundPath {
         this.underlay = underlay;
         this.counters = counters;
         this.icmpErrors = icmpErrors;
-        this.esp = new EspInbound(esp, counters);
-        this.decap = new VxlanDecap(batch.capacity());
+        this.decap =
+                new VxlanDecap(batch.capacity(), (high, low) -> transit.paths().ofVtep(high, low) != null);
         this.coalescer = new GroCoalescer(batch.capacity());
-        this.egress = new Egress(worker, underlay, new EspOutbound(esp, counters), counters, batch.capacity());
+        this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
+        this.arrivals = new ArrivalStage(transit, esp, egress, counters);
     }
 
     /**
@@ -110,17 +129,33 @@ public final class InboundPath {
      * @throws IOException if the socket has failed permanently
      */
     public int run(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) throws IOException {
-        batch.clear();
-        int received = underlay.receive(batch);
+        egress.clear(batch);
+        return run(underlay.receive(batch), Origin.MAIN_SOCKET, table, trace, nowNanos);
+    }
+
+    /** Processes one batch from a socket on a further local address, and returns the number of datagrams. */
+    public int run(UdpBatchSocket extra, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
+            throws IOException {
+        egress.clear(batch);
+        return run(extra.receive(batch), Origin.EXTRA_SOCKET, table, trace, nowNanos);
+    }
+
+    /** Processes one batch from the node's links, and returns the number of datagrams. */
+    public int run(LinkInbox links, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        egress.clear(batch);
+        return run(links.receive(batch), Origin.LINK, table, trace, nowNanos);
+    }
+
+    private int run(int received, Origin origin, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (received == 0) {
             return 0;
         }
         counters.add(Counter.UNDERLAY_RECEIVED_PACKETS, received);
         counters.add(Counter.UNDERLAY_RECEIVED_BYTES, batch.bytes());
         if (trace != null) {
-            trace.received(batch, "underlay");
+            trace.received(batch, origin == Origin.LINK ? "link" : "underlay");
         }
-        open(trace);
+        arrivals.process(batch, origin, trace, nowNanos);
         coalescer.begin();
         run.end();
         runDestination = null;
@@ -139,23 +174,12 @@ public final class InboundPath {
         return received;
     }
 
-    private void open(@Nullable PacketTrace trace) {
-        for (int i = 0; i < batch.count(); i++) {
-            if (!batch.isDropped(i)) {
-                esp.decrypt(batch, i);
-            }
-            if (trace != null && batch.isOpened(i)) {
-                trace.opened(batch, i);
-            }
-        }
-    }
-
     /**
      * Runs a datagram through all stages up to GRO coalescing, together with any following segments of the same GSO
      * packet. Returns the index of the next unprocessed datagram.
      */
     private int process(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
-        if (batch.isDropped(i)) {
+        if (batch.isDropped(i) || arrivals.isTaken(batch, i)) {
             return i + 1;
         }
         // The fast path is disabled while tracing, because it skips the stages that the trace reports.

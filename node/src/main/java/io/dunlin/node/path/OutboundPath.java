@@ -3,10 +3,10 @@ package io.dunlin.node.path;
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.dns.NameStreams;
 import io.dunlin.node.names.GatewayDns;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.EchoAnswer;
 import io.dunlin.vxlan.FlowHash;
 import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.MssClamp;
 import io.dunlin.vxlan.ProbeFrame;
@@ -22,7 +22,6 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.List;
@@ -45,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
  *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or queues the packet until a key is
  *       available.
+ *   <li>{@link PathEgress} takes the packets for peers that are not reached directly. It has them encrypted in any
+ *       network, and sends them through a punched hole, a relay or a link.
  *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
  *       node's own reply.
  *   <li>{@link StandInSocket} replaces the stand-in address of a node on a free port with its address and port.
@@ -70,7 +71,7 @@ public final class OutboundPath {
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
-    private final boolean isUnderlayIpv4;
+    private final PeerMtus peerMtus;
     private final @Nullable GatewayDns names;
 
     /** Whether the current batch belongs to a network with services. */
@@ -81,6 +82,30 @@ public final class OutboundPath {
 
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
+
+    /** Creates an outbound path that reaches every peer directly. */
+    public OutboundPath(
+            PacketBatch batch,
+            int worker,
+            UdpBatchSocket underlay,
+            EspContexts esp,
+            ServiceStage services,
+            Counters counters,
+            IcmpErrorLimit icmpErrors,
+            PathMtus mtus,
+            @Nullable GatewayDns names) {
+        this(
+                batch,
+                worker,
+                underlay,
+                Transit.unused(underlay, counters),
+                esp,
+                services,
+                counters,
+                icmpErrors,
+                mtus,
+                names);
+    }
 
     /**
      * Creates the outbound path of one worker.
@@ -93,6 +118,7 @@ public final class OutboundPath {
             PacketBatch batch,
             int worker,
             UdpBatchSocket underlay,
+            Transit transit,
             EspContexts esp,
             ServiceStage services,
             Counters counters,
@@ -106,9 +132,9 @@ public final class OutboundPath {
         this.counters = counters;
         this.icmpErrors = icmpErrors;
         this.mtus = mtus;
-        this.isUnderlayIpv4 = underlay.localAddress().getAddress() instanceof Inet4Address;
+        this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
         this.names = names;
-        this.egress = new Egress(worker, underlay, new EspOutbound(esp, counters), counters, batch.capacity());
+        this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
     }
 
     /**
@@ -120,7 +146,7 @@ public final class OutboundPath {
      */
     public int run(PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
             throws IOException {
-        batch.clear();
+        egress.clear(batch);
         int received = device.receive(batch);
         if (received == 0) {
             return 0;
@@ -187,7 +213,7 @@ public final class OutboundPath {
     public void sendHeld(long nowNanos) {
         expireHeld(nowNanos);
         do {
-            batch.clear();
+            egress.clear(batch);
             esp.held().drainTo(batch, esp);
             for (int i = 0; i < batch.count(); i++) {
                 egress.encryptToUnderlay(batch, i, nowNanos);
@@ -201,7 +227,7 @@ public final class OutboundPath {
      * the workloads. Must be called between two packet batches.
      */
     public void sendResets(FlowSweep sweep, ForwardingTable table, long nowNanos) {
-        batch.clear();
+        egress.clear(batch);
         sweep.run(batch, nowNanos);
         for (int i = 0; i < batch.count(); i++) {
             ForwardingTable.Network network = table.network(sweep.vni(i));
@@ -242,11 +268,11 @@ public final class OutboundPath {
 
     /** Sends data-path probes to other nodes. Must be called between two batches. */
     public void sendProbes(IpAddress own, List<ProbeStage.Probe> probes) {
-        batch.clear();
+        egress.clear(batch);
         for (ProbeStage.Probe probe : probes) {
             if (batch.isFull()) {
                 flush();
-                batch.clear();
+                egress.clear(batch);
             }
             int port = FIRST_PROBE_PORT + probe.round() % PROBE_PORTS;
             int index = ProbeFrame.ask(batch, own, port, probe.number(), probe.discriminator(), probe.to());
@@ -263,7 +289,7 @@ public final class OutboundPath {
     public void sendDnsResponse(GatewayDns.DeferredResponse answer, ForwardingTable table) {
         IpAddress client = answer.client();
         if (table.route(answer.vni(), client.high(), client.low()) instanceof Route.Local own) {
-            batch.clear();
+            egress.clear(batch);
             int index = answer.packet().applyAsInt(batch);
             if (index >= 0) {
                 egress.toDevice(index, own);
@@ -336,7 +362,8 @@ public final class OutboundPath {
                 }
             }
             case Route.Remote remote -> {
-                if (fits(i, own, network, mtuTo(remote.vtep(), network), nowNanos)) {
+                peerMtus.select(remote.vtep(), network);
+                if (fits(i, own, network, peerMtus.mtu(), peerMtus.tcpMtu(), nowNanos)) {
                     toRemote(i, own.mac(), remote, network, nowNanos);
                 }
             }
@@ -439,29 +466,17 @@ public final class OutboundPath {
         }
     }
 
-    /** Returns whether packets to the VTEP travel over IPv4. A stand-in address says nothing about that. */
-    private boolean isIpv4(IpAddress vtep) {
-        return StandInAddress.is(vtep.high()) ? isUnderlayIpv4 : vtep.isIpv4();
-    }
-
-    private int mtuTo(IpAddress vtep, ForwardingTable.Network network) {
-        int path = mtus.mtuTo(vtep.high(), vtep.low());
-        return path == PathMtus.UNLIMITED
-                ? network.mtu()
-                : Math.min(network.mtu(), InnerMtu.of(path, isIpv4(vtep), network.isEncrypted()));
-    }
-
     private boolean fits(int i, Route.Local own, ForwardingTable.Network network, long nowNanos) {
-        return fits(i, own, network, network.mtu(), nowNanos);
+        return fits(i, own, network, network.mtu(), network.mtu(), nowNanos);
     }
 
     /**
      * Returns whether the packet fits the MTU. An oversized packet is dropped, or replaced with an ICMP error for its
      * sender.
      */
-    private boolean fits(int i, Route.Local own, ForwardingTable.Network network, int mtu, long nowNanos) {
+    private boolean fits(int i, Route.Local own, ForwardingTable.Network network, int mtu, int tcpMtu, long nowNanos) {
         if (Segmenter.largest(batch, i) <= mtu) {
-            if (MssClamp.clamp(batch, i, mtu)) {
+            if (MssClamp.clamp(batch, i, tcpMtu)) {
                 counters.add(Counter.MSS_CLAMPED, 1);
             }
             return true;

@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.node.transit.PathFrame;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.ArpMessage;
 import io.dunlin.vxlan.wire.EthernetHeader;
@@ -27,6 +28,9 @@ final class PacketText {
         if (EspHeader.checkLength(bytes) && EspHeader.spi(memory, offset) < 0) {
             return bytes + " B ESP, SPI " + new Spi(EspHeader.spi(memory, offset)) + ", sequence "
                     + Integer.toUnsignedString(EspHeader.sequence(memory, offset));
+        }
+        if (PathFrame.is(batch, index)) {
+            return bytes + " B " + PathFrame.describe(batch, index);
         }
         if (!VxlanHeader.checkLength(bytes) || !EthernetHeader.checkLength(bytes - VxlanHeader.LENGTH)) {
             return bytes + " B too short for VXLAN and Ethernet";

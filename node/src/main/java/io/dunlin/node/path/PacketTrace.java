@@ -1,5 +1,6 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.transit.PathFrame;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -126,7 +127,7 @@ public final class PacketTrace {
             return "held back: waiting for the first fragment";
         }
         if (egress.isConsumed(i)) {
-            return "for the node itself";
+            return PathFrame.isRelayed(batch, i) ? "relayed" : "for the node itself";
         }
         if (batch.isPart(i)) {
             return "coalesced with an earlier segment";

@@ -1,11 +1,13 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.transit.PathFrame;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 
 /**
@@ -15,10 +17,12 @@ import java.net.InetSocketAddress;
  *   <li>A packet to a stand-in address is sent to the peer's address and port.
  *   <li>A packet from such an address and port is attributed to the stand-in address.
  *   <li>Packets to and from a node on a free port leave from the sender's listening port, so the source port identifies
- *       the sender. A node on a free port drops packets from all other ports.
+ *       the sender. A node on a free port drops plaintext from all other ports.
+ *   <li>Path frames keep their real source, which relays and the control plane need.
+ *   <li>A stand-in address never appears on the underlay, as a source or as a destination.
  * </ul>
  *
- * <p>If this node and all its peers listen on the cluster's port, the stage does not look at the packets. Confined to
+ * <p>If this node and all its peers listen on the cluster's port of an IPv4 underlay, the stage does not look at the packets. Confined to
  * the worker's thread. Does not allocate.
  */
 public final class StandInSocket implements UdpBatchSocket {
@@ -26,6 +30,9 @@ public final class StandInSocket implements UdpBatchSocket {
     private final StandIns standIns;
     private final int clusterPort;
     private final boolean isOnFreePort;
+
+    /** Whether packets must be examined even if no peer is on a free port. A stand-in address is valid IPv6. */
+    private final boolean isAlwaysNeeded;
 
     /**
      * Wraps a worker's socket.
@@ -37,6 +44,7 @@ public final class StandInSocket implements UdpBatchSocket {
         this.standIns = standIns;
         this.clusterPort = clusterPort;
         this.isOnFreePort = socket.localAddress().getPort() != clusterPort;
+        this.isAlwaysNeeded = isOnFreePort || socket.localAddress().getAddress() instanceof Inet6Address;
     }
 
     @Override
@@ -44,7 +52,7 @@ public final class StandInSocket implements UdpBatchSocket {
         int from = batch.count();
         int received = socket.receive(batch);
         StandIns.Snapshot snapshot = standIns.snapshot();
-        if (snapshot != null || isOnFreePort) {
+        if (snapshot != null || isAlwaysNeeded) {
             identifySenders(batch, from, snapshot == null ? StandIns.Snapshot.EMPTY : snapshot);
         }
         return received;
@@ -63,9 +71,13 @@ public final class StandInSocket implements UdpBatchSocket {
                 port = batch.sourcePort(i);
                 sender = snapshot.ofListener(high, low, port);
             }
-            if (sender != null) {
-                batch.setPeer(i, sender.standIn().high(), sender.standIn().low());
-            } else if (isOnFreePort && port != clusterPort || StandInAddress.is(high)) {
+            if (StandInAddress.is(high)) {
+                batch.drop(i, DropReason.UNKNOWN_VTEP);
+            } else if (sender != null) {
+                if (!PathFrame.is(batch, i)) {
+                    batch.setPeer(i, sender.standIn().high(), sender.standIn().low());
+                }
+            } else if (isOnFreePort && port != clusterPort && !PathFrame.isEsp(batch, i) && !PathFrame.is(batch, i)) {
                 batch.drop(i, DropReason.UNKNOWN_VTEP);
             }
         }
@@ -74,7 +86,7 @@ public final class StandInSocket implements UdpBatchSocket {
     @Override
     public void send(PacketBatch batch, int from, int to) {
         StandIns.Snapshot snapshot = standIns.snapshot();
-        if (snapshot != null || isOnFreePort) {
+        if (snapshot != null || isAlwaysNeeded) {
             sendTranslated(batch, from, to, snapshot == null ? StandIns.Snapshot.EMPTY : snapshot);
         } else {
             socket.send(batch, from, to);

@@ -14,6 +14,12 @@ import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.ServiceFlows;
 import io.dunlin.node.path.ServiceStage;
 import io.dunlin.node.path.StandInSocket;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PathTable;
+import io.dunlin.node.transit.ControlSender;
+import io.dunlin.node.transit.HopSender;
+import io.dunlin.node.transit.LinkInbox;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
@@ -82,7 +88,10 @@ public final class DataPath implements AutoCloseable {
     private final PacketBatch inboundBatch = new PacketBatch(SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
     private final EspContexts esp = new EspContexts();
     private final OutboundPath outbound;
+    private final InboundPath inbound;
     private final Counters counters = new Counters();
+    private final Transit transit;
+    private final LinkInbox linkInbox = new LinkInbox(counters);
 
     /** The active packet trace, or null. Confined to the worker's thread. */
     private @Nullable PacketTrace trace;
@@ -103,6 +112,7 @@ public final class DataPath implements AutoCloseable {
             int number,
             UdpBatchSocket underlay,
             StandInSocket translated,
+            PathTable paths,
             Poller poller,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
@@ -121,13 +131,24 @@ public final class DataPath implements AutoCloseable {
             UnusedPages.release(outboundBatch.memory());
             UnusedPages.release(inboundBatch.memory());
         }
+        this.transit = new Transit(paths, underlay, counters);
         var icmpErrors = new IcmpErrorLimit();
         var stage = new ServiceStage(services, counters, icmpErrors);
         GatewayDns gatewayNames = names.forWorker(counters, this::postDnsResponse);
         this.outbound = new OutboundPath(
-                outboundBatch, number, translated, esp, stage, counters, icmpErrors, prober.mtus(), gatewayNames);
+                outboundBatch,
+                number,
+                translated,
+                transit,
+                esp,
+                stage,
+                counters,
+                icmpErrors,
+                prober.mtus(),
+                gatewayNames);
         var probes = new ProbeStage(IpAddress.of(underlay.localAddress().getAddress()), prober);
-        var inbound = new InboundPath(inboundBatch, number, translated, esp, stage, counters, icmpErrors, probes);
+        this.inbound =
+                new InboundPath(inboundBatch, number, translated, transit, esp, stage, counters, icmpErrors, probes);
         var alarms = new ArrayList<Worker.Alarm>(List.of(new HeldPacketsAlarm()));
         if (number == 0) {
             alarms.add(new SweepAlarm(services, outbound, BATCH, table, nanoClock.getAsLong()));
@@ -145,6 +166,10 @@ public final class DataPath implements AutoCloseable {
                     throw e;
                 }
             }));
+            worker.add(
+                    "links",
+                    linkInbox,
+                    batchedDuty(inboundBatch, now -> inbound.run(linkInbox, table.getAcquire(), trace, now)));
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -174,6 +199,47 @@ public final class DataPath implements AutoCloseable {
     /** Sends data-path probes to other nodes. Does not block. */
     void sendProbes(IpAddress own, List<ProbeStage.Probe> probes) {
         worker.post(() -> outbound.sendProbes(own, probes));
+    }
+
+    /** Sends a control frame. Does not block. See {@link ControlSender#send}. */
+    void sendControl(NextHop hop, byte[] datagram, int ttl) {
+        worker.post(() -> transit.controlSender().send(outboundBatch, hop, datagram, ttl));
+    }
+
+    /** Sends a dial-back datagram. Does not block. */
+    void sendDialBack(NextHop.Udp to, byte[] datagram) {
+        worker.post(() -> transit.controlSender().sendDialBack(outboundBatch, to, datagram));
+    }
+
+    /** Returns the queue through which this worker receives packets from links. */
+    LinkInbox linkInbox() {
+        return linkInbox;
+    }
+
+    /** Returns the socket on the node's data-path address. */
+    UdpBatchSocket socket() {
+        return underlay;
+    }
+
+    /** Starts receiving from a socket on a further local address. The caller keeps ownership of the socket. */
+    void addExtraSocket(UdpBatchSocket socket) throws IOException {
+        worker.add(
+                "socket on " + socket.localAddress().getAddress().getHostAddress(),
+                socket,
+                batchedDuty(inboundBatch, now -> inbound.run(socket, table.getAcquire(), trace, now)));
+    }
+
+    /** Stops receiving from a socket. When this method returns, all batches that started earlier have completed. */
+    void removeExtraSocket(UdpBatchSocket socket) throws IOException {
+        worker.remove(socket);
+    }
+
+    /** Selects the sockets from which paths that are not direct send. See {@link HopSender#prefer}. */
+    void preferSockets(List<UdpBatchSocket> sockets) throws IOException {
+        worker.call(() -> {
+            transit.hops().prefer(sockets);
+            return true;
+        });
     }
 
     /** Runs a short task on the worker's thread, in the network namespace in which the node was started. */

@@ -16,12 +16,20 @@ import io.dunlin.node.path.StandInSocket;
 import io.dunlin.node.path.StandIns;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PathTable;
+import io.dunlin.node.routes.RelayTarget;
+import io.dunlin.node.transit.ControlSender;
+import io.dunlin.node.transit.LinkInbox;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -30,18 +38,27 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The workers of a node, each with its own {@link DataPath}. They are started, configured and stopped together, and
- * their counters are summed. Methods may be called from any thread, but not concurrently.
+ * their counters are summed. Methods may be called from any thread, but not concurrently. The methods for paths, control
+ * frames and links are thread-safe.
  */
 public final class DataPaths implements AutoCloseable {
+    private static final int MAX_TTL = 255;
+
     private final List<DataPath> all;
     private final FlowTable flows;
     private final String socketKind;
     private final int port;
+    private final PathTable paths;
+    private final ExtraSockets extraSockets;
 
-    private DataPaths(List<DataPath> all, FlowTable flows, int port, String remark) {
+    private DataPaths(
+            List<DataPath> all, FlowTable flows, PathTable paths, ExtraSockets extraSockets, int port, String remark) {
+        this.paths = paths;
+        this.extraSockets = extraSockets;
         this.port = port;
         this.all = all;
         this.flows = flows;
@@ -75,6 +92,7 @@ public final class DataPaths implements AutoCloseable {
                 each -> platform.openSockets(address, each, workers, config.offloads())));
         int port = sockets.getFirst().localAddress().getPort();
         var started = new ArrayList<DataPath>(workers);
+        var pathTable = new PathTable(StandInAddress.of(config.name()).low());
         try {
             while (!sockets.isEmpty()) {
                 started.add(new DataPath(
@@ -82,6 +100,7 @@ public final class DataPaths implements AutoCloseable {
                         started.size(),
                         sockets.getFirst(),
                         new StandInSocket(sockets.getFirst(), standIns, config.port()),
+                        pathTable,
                         platform.openPoller(),
                         table,
                         services,
@@ -96,7 +115,9 @@ public final class DataPaths implements AutoCloseable {
             sockets.forEach(UdpBatchSocket::close);
             throw e;
         }
-        var paths = new DataPaths(List.copyOf(started), services.flows(), port, platform.remark());
+        List<DataPath> all = List.copyOf(started);
+        var extraSockets = new ExtraSockets(all, platform, config.offloads());
+        var paths = new DataPaths(all, services.flows(), pathTable, extraSockets, port, platform.remark());
         LOG.info(
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
@@ -164,6 +185,61 @@ public final class DataPaths implements AutoCloseable {
         all.getFirst().sendProbes(localAddress, probes);
     }
 
+    /** Returns the table of paths to peers, which all workers read. */
+    public PathTable paths() {
+        return paths;
+    }
+
+    /**
+     * Sends a control frame from the listening port, or over a link. Does not block; a frame that cannot be sent is
+     * counted as dropped.
+     *
+     * @param target the contents of the relay header if {@code hop} leads to a relay, or null
+     * @param frame the frame, starting with its type 0x50
+     * @param ttl the TTL or hop limit, or 0 for the default. The portable and in-memory sockets cannot set it, and do
+     *     not send such a frame
+     */
+    public void sendControl(NextHop hop, @Nullable RelayTarget target, byte[] frame, int ttl) {
+        if (ttl < 0 || ttl > MAX_TTL) {
+            throw new IllegalArgumentException("TTL " + ttl + ": expected 1 to " + MAX_TTL + ", or 0 for the default");
+        }
+        all.getFirst().sendControl(hop, ControlSender.datagramOf(target, frame), ttl);
+    }
+
+    /** Sends a 16-byte dial-back token to the data-path port of a joining node. Does not block. */
+    public void sendDialBack(InetSocketAddress to, byte[] token) {
+        var hop = new NextHop.Udp(IpAddress.of(to.getAddress()), to.getPort());
+        all.getFirst().sendDialBack(hop, ControlSender.dialBackOf(token));
+    }
+
+    /**
+     * Copies a packet that arrived over the link with a node into a worker's queue, or drops it if that is full. All
+     * packets of one link go to the same worker, so they stay in order. Does not block.
+     */
+    public void linkPacket(long node, MemorySegment segment, long offset, int length) {
+        inboxOf(node).offer(node, segment, offset, length);
+    }
+
+    /** Wakes the worker that has the packets of the link with a node in its queue. */
+    public void linkPacketsDone(long node) {
+        inboxOf(node).flush();
+    }
+
+    private LinkInbox inboxOf(long node) {
+        return all.get(Math.floorMod(node, all.size())).linkInbox();
+    }
+
+    /**
+     * Replaces the further local addresses at which the workers listen on their port. These serve only paths that are
+     * not direct. Such paths send from the first listed address of the hop's IP version, or from the data-path address
+     * if none is listed. The list may include the data-path address, to give it precedence.
+     *
+     * @throws IOException if an address cannot be bound; the other addresses are in use nevertheless
+     */
+    public void setExtraAddresses(List<IpAddress> addresses) throws IOException {
+        extraSockets.replace(addresses);
+    }
+
     /** Triggers a {@linkplain DataPath#sweep sweep of the shared flow table}, which the first worker performs. */
     public void sweep() {
         all.getFirst().sweep();
@@ -190,5 +266,6 @@ public final class DataPaths implements AutoCloseable {
     @Override
     public void close() {
         all.forEach(DataPath::close);
+        extraSockets.close();
     }
 }

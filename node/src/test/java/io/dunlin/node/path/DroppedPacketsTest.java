@@ -20,6 +20,7 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +194,7 @@ class DroppedPacketsTest {
         tested.add(DropReason.CONGESTED); // TunnelEcnTest
         tested.add(DropReason.OUTSIDE_REFUSED); // GatewayNamespaceTest
         tested.add(DropReason.ISOLATED); // IsolationTest
+        tested.addAll(EnumSet.range(DropReason.NO_PATH, DropReason.RELAY_RATE_LIMIT)); // DroppedPathFramesTest
         // only the operating system can cause these
         tested.addAll(List.of(
                 DropReason.DEVICE_DOWN,

@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -22,7 +23,12 @@ class EgressTest {
     private final Sink plain = new Sink(false);
     private final Sink underlay = new Sink(false);
     private final Egress egress = new Egress(
-            0, underlay, new EspOutbound(new EspContexts(), new Counters()), new Counters(), batch.capacity());
+            0,
+            underlay,
+            Transit.unused(underlay, new Counters()),
+            new EspOutbound(new EspContexts(), new Counters()),
+            new Counters(),
+            batch.capacity());
 
     @AfterEach
     void close() {

@@ -34,6 +34,17 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
      */
     void send(PacketBatch batch, int from, int to);
 
+    /**
+     * Sends packets like {@link #send}, but with another TTL or hop limit. Each packet must have an explicit
+     * {@linkplain PacketBatch#peerPort peer port}.
+     *
+     * @param ttl the TTL or hop limit, 1 to 255
+     * @return false if nothing was sent, because the socket cannot set the TTL
+     */
+    default boolean sendWithTtl(PacketBatch batch, int from, int to, int ttl) {
+        return false;
+    }
+
     /** Closes the socket. The worker must have stopped using it. Idempotent. */
     @Override
     void close();

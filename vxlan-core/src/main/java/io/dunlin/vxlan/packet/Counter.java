@@ -31,7 +31,13 @@ public enum Counter {
     FLOWS_EVICTED("service connections evicted because the flow table was full"),
     FLOWS_EVICTED_OPENING("half-open service connections evicted because the flow table was full"),
     FLOW_MEMORY_REFUSED("failures to allocate memory for more service flows"),
-    NAMES_FROM_CACHE("DNS queries for external names answered from the cache");
+    NAMES_FROM_CACHE("DNS queries for external names answered from the cache"),
+    RELAYED_PACKETS("datagrams relayed between two other nodes"),
+    RELAYED_BYTES("bytes relayed between two other nodes"),
+    LINK_SENT_PACKETS("datagrams sent over TCP links"),
+    LINK_RECEIVED_PACKETS("datagrams received over TCP links"),
+    CONTROL_FRAMES_SENT("control frames sent to find and test paths through NAT"),
+    CONTROL_FRAMES_RECEIVED("control frames received to find and test paths through NAT");
 
     private final String description;
 

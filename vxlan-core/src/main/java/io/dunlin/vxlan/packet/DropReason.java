@@ -87,7 +87,22 @@ public enum DropReason {
             "egress packet is a fragment, targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
 
     // ---- isolation
-    ISOLATED("packet between an isolated endpoint and another endpoint or a virtual IP of its network");
+    ISOLATED("packet between an isolated endpoint and another endpoint or a virtual IP of its network"),
+
+    // ---- paths through NAT
+    NO_PATH("the VTEP cannot be dialed, and no relay, link or punched path leads to it"),
+    PATH_NOT_ENCRYPTED("unencrypted packet on a link, at a further local address, or for an outbound-only node"),
+    PATH_FRAME_MALFORMED("relay header, control frame or dial-back datagram is truncated or invalid"),
+    LINK_FULL("the queue to or from a link is full"),
+    CONTROL_RATE_LIMIT("too many control frames from one source"),
+
+    // ---- relaying
+    RELAY_OFF("packet for another node, but relaying is turned off on this one"),
+    RELAY_UNKNOWN_TICKET("the ticket in the relay header belongs to no member"),
+    RELAY_WRONG_SOURCE("packet to relay did not come from the address or link of the ticket's owner"),
+    RELAY_NO_ROUTE("the relay has no path to the destination, or the packet has passed too many relays"),
+    RELAY_PAIR_LIMIT("the relay already serves its maximum number of node pairs"),
+    RELAY_RATE_LIMIT("the relay's rate limit is exceeded");
 
     private final String description;
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class PacketBatch implements AutoCloseable {
     /**
      * The number of free bytes before a received packet. This is enough for the headers of an ICMPv6 error (48),
-     * Ethernet (14), VXLAN (8), and ESP with UDP (24). The value is a multiple of 64 so that packets start on a cache
+     * Ethernet (14), VXLAN (8), ESP with UDP (24), and a relay header (16). The value is a multiple of 64 so that packets start on a cache
      * line.
      */
     public static final int HEADROOM = 128;
@@ -70,7 +70,7 @@ public final class PacketBatch implements AutoCloseable {
 
     private static final int MAX_BYTE_LIMIT = 64 << 20;
 
-    /** The maximum number of bytes that encryption adds to a GSO segment. */
+    /** The maximum number of bytes that encryption and a relay header add to a GSO segment. */
     private static final int MAX_ENCRYPTION_OVERHEAD = 64;
 
     private static final int NONE = -1;
@@ -402,6 +402,11 @@ public final class PacketBatch implements AutoCloseable {
         start[index] = from;
         length[index] += bytes;
         return from;
+    }
+
+    /** Returns the number of bytes that can be prepended to the packet without moving it. */
+    public int headroom(int index) {
+        return start[index] - floor[index];
     }
 
     /**

@@ -11,7 +11,8 @@ import java.security.NoSuchAlgorithmException;
  * is used only in a node's tables, and never appears in a packet.
  */
 public final class StandInAddress {
-    private static final long PREFIX = 0x0100_0000_0000_0000L;
+    /** The high 64 bits of every stand-in address. */
+    public static final long PREFIX = 0x0100_0000_0000_0000L;
 
     private StandInAddress() {}
 

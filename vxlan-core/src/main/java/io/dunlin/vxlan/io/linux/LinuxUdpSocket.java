@@ -334,6 +334,20 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         tally.sent(small, bytes);
     }
 
+    /** Changes the TTL of the listening socket for the duration of the call. No other worker sends from that socket. */
+    @Override
+    public boolean sendWithTtl(PacketBatch batch, int from, int to, int ttl) {
+        if (!UdpDescriptors.setTtl(state, receiving, family, ttl)) {
+            return false;
+        }
+        try {
+            send(batch, from, to);
+            return true;
+        } finally {
+            UdpDescriptors.setTtl(state, receiving, family, UdpDescriptors.OUTER_TTL);
+        }
+    }
+
     private void sendFrom(int socket, int used, PacketBatch batch, int from, int to) {
         sender.begin(sending.descriptor(socket));
         for (int i = from; i < to; i++) {

@@ -20,7 +20,7 @@ final class UdpDescriptors {
      * The TTL or hop limit of the outer IP header. The value is the default recommended by RFC 1700, and overrides
      * {@code net.ipv4.ip_default_ttl}.
      */
-    private static final int OUTER_TTL = 64;
+    static final int OUTER_TTL = 64;
 
     /** A placeholder port for connect(2). Nothing is sent to it. */
     private static final int DISCARD_PORT = 9;
@@ -90,6 +90,13 @@ final class UdpDescriptors {
      */
     static boolean supportsGso(CallState state, int socket) {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_SEGMENT, 0) == 0;
+    }
+
+    /** Sets the TTL or hop limit of the datagrams that the socket sends, and returns whether that succeeded. */
+    static boolean setTtl(CallState state, int socket, int family, int ttl) {
+        return family == AF_INET
+                ? setsockopt(state, socket, IPPROTO_IP, IP_TTL, ttl) == 0
+                : setsockopt(state, socket, IPPROTO_IPV6, IPV6_UNICAST_HOPS, ttl) == 0;
     }
 
     /** Returns the address and port to which the socket is bound. */
