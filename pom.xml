@@ -312,6 +312,8 @@
               <!-- The timeout of tests that declare none, so that a build always ends. -->
               <junit.jupiter.execution.timeout.default>${tests.limit}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
+            <!-- Nodes open links through the proxy that these variables name. Tests must dial only what they set up. -->
+            <excludedEnvironmentVariables>HTTPS_PROXY,https_proxy,NO_PROXY,no_proxy</excludedEnvironmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <excludes>
               <!-- Nested classes are excluded, as in Surefire's default. -->

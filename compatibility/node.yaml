@@ -18,6 +18,8 @@ gossip:
   profile: lan
   label: production
   compression: true
+relay: {enabled: true, maxPairs: 1024, maxRate: 10Gbit}
+links: {tlsListen: 443, proxy: none}
 keys: {every: 12h, ringFile: /var/lib/dunlin/ring}
 pools:
   ranges: [10.20.0.0/16, 10.30.0.0/16]

@@ -9,9 +9,17 @@ servers: [{url: http://node/v1}]
 paths:
   /status:
     get:
-      summary: "Returns the node's problems, peers, networks, endpoints and services"
+      summary: "Returns the node's problems, reachability, peers, networks, endpoints and services"
       responses:
-        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
+        '200':
+          description: The current state
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  reachability: {$ref: '#/components/schemas/Reachability'}
+                  peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         default: {$ref: '#/components/responses/Refused'}
   /engine-api:
     get:
@@ -46,6 +54,34 @@ paths:
                 packets: {type: integer}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /ping:
+    post:
+      summary: "Probes once the path to each node that a name resolves to"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [target]
+              properties:
+                target: {type: string, description: "The name or address of a node, an endpoint or a service"}
+                timeout: {type: string, default: 2s, description: At most 1m}
+      responses:
+        '200': {description: One result per node, content: {application/json: {schema: {$ref: '#/components/schemas/Ping'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /netcheck:
+    post:
+      summary: "Asks a member to dial the node back, and returns the result with advice"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                timeout: {type: string, default: 10s, description: At most 1m}
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/Netcheck'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /keys:
     get:
@@ -583,6 +619,82 @@ components:
       description: The reason why the request was rejected or failed
       content: {application/json: {schema: {type: object, properties: {error: {type: string}}}}}
   schemas:
+    Peer:
+      type: object
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [alive, suspect, failed]}
+        dataPath: {type: string, description: Empty if the peer is outbound-only}
+        packets: {type: string, enum: [open, blocked, unknown]}
+        lastContact: {type: string, format: date-time}
+        endpoints: {type: integer}
+        path: {$ref: '#/components/schemas/Path'}
+    Path:
+      type: object
+      required: [kind]
+      properties:
+        kind: {type: string, enum: [direct, punched, relayed, link, none, local]}
+        relay: {type: string, description: The member that forwards the packets}
+        address: {type: string, description: The underlay address and port of the first hop}
+        roundTripMillis: {type: number}
+    Reachability:
+      type: object
+      properties:
+        state: {type: string, enum: [unknown, reachable, outbound-only, unreachable]}
+        reason: {type: string}
+        observedAddress: {type: string, description: The IP address that the checking member saw}
+        ports: {type: array, items: {$ref: '#/components/schemas/DialedPort'}}
+        nat: {type: string, enum: [unknown, none, endpoint-independent, endpoint-dependent, no-udp]}
+        mappedAddresses: {type: array, items: {type: string}, description: The data path as other members see it}
+        homes: {type: array, items: {type: string}}
+        links: {type: array, items: {$ref: '#/components/schemas/Link'}}
+        membersWithoutSupport: {type: array, items: {type: string}}
+    DialedPort:
+      type: object
+      properties:
+        purpose: {type: string, enum: [gossip, data path]}
+        protocol: {type: string, enum: [tcp, udp]}
+        port: {type: integer}
+        open: {type: boolean}
+    Link:
+      type: object
+      properties:
+        peer: {type: string}
+        address: {type: string}
+        transport: {type: string, enum: [tcp, tls, proxy]}
+    Ping:
+      type: object
+      properties:
+        target: {type: string, description: "What the name refers to, such as service web.backend"}
+        probes: {type: array, items: {$ref: '#/components/schemas/Probe'}}
+    Probe:
+      type: object
+      properties:
+        node: {type: string}
+        answered: {type: boolean}
+        path: {$ref: '#/components/schemas/Path'}
+    Netcheck:
+      type: object
+      properties:
+        node: {type: string}
+        reachability: {$ref: '#/components/schemas/Reachability'}
+        udp: {type: boolean, description: Absent if unknown}
+        tlsListen: {type: string}
+        proxy: {type: string, description: The host and port of the HTTP CONNECT proxy}
+        relay: {$ref: '#/components/schemas/Relay'}
+        findings: {type: array, items: {$ref: '#/components/schemas/Finding'}}
+    Relay:
+      type: object
+      properties:
+        enabled: {type: boolean}
+        maxPairs: {type: integer}
+        maxBytesPerSecond: {type: integer}
+    Finding:
+      type: object
+      properties:
+        fault: {type: boolean, description: Whether the condition prevents traffic}
+        what: {type: string}
+        remedy: {type: string}
     Labels: {type: object, additionalProperties: {type: string}}
     Swarm:
       type: object

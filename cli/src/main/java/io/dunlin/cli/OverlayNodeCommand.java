@@ -19,6 +19,8 @@ import picocli.CommandLine.Command;
             AgentCommand.class,
             StatsCommand.class,
             TraceCommand.class,
+            PingCommand.class,
+            NetcheckCommand.class,
             KeysCommand.class,
             InfoCommand.class,
             DemoCommand.class,

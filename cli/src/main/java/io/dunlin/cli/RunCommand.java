@@ -26,6 +26,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.NamesConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -149,6 +150,9 @@ final class RunCommand implements Callable<Integer> {
     private boolean liveRestore;
 
     @Mixin
+    private PathOptions paths = new PathOptions();
+
+    @Mixin
     private LogOptions log = new LogOptions();
 
     @Option(
@@ -208,6 +212,9 @@ final class RunCommand implements Callable<Integer> {
         plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
         plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
+        if (plan.isEmpty()) {
+            paths.checkTlsPort();
+        }
         NodeHost host = host(plan, progress);
         MonitoringPorts ports = monitoringPorts(plan);
         FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
@@ -291,7 +298,8 @@ final class RunCommand implements Callable<Integer> {
         if (state != null && Files.exists(state) && !Files.isDirectory(state)) {
             throw new BadInput("--state " + state + " is not a directory");
         }
-        ListenerCheck.check(metrics(plan), ui(plan), plan);
+        NodeOptions options = paths.applyTo(plan.map(NodePlan::options).orElse(NodeOptions.DEFAULT));
+        ListenerCheck.check(metrics(plan), ui(plan), options.links().tlsListen(), plan);
         EngineApiSetting setting = engineApi(plan);
         if (setting.isRequired()) {
             var _ = EngineApiSocket.path(setting);
@@ -393,11 +401,10 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /**
-     * Applies the {@code --dns} and {@code --docker} overrides, which also apply to a node without a configuration
-     * file.
+     * Applies the overrides that also apply to a node without a configuration file.
      */
     private NodePlan withOverrides(NodePlan plan) {
-        NodePlan served = withDnsServers(plan);
+        NodePlan served = withDnsServers(plan).options(paths.applyTo(plan.options()));
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
 

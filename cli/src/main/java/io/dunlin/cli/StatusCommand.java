@@ -1,13 +1,18 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.output.NetworkText;
+import io.dunlin.cli.output.PathText;
 import io.dunlin.cli.output.ServiceText;
 import io.dunlin.cli.output.Table;
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.PathReply;
+import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
@@ -18,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,7 +32,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show the status of a node.",
-            "Shows its problems and their causes, followed by its peers, networks, endpoints and services."
+            "Shows its problems and their causes, followed by its reachability, its peers with their paths, and its networks, endpoints and services."
         },
         footer = {
             "  overlay-node status",
@@ -62,7 +68,21 @@ final class StatusCommand extends ClientCommand {
     Output execute(ControlClient node) throws IOException {
         StatusReply status = node.send(new GetStatus());
         hasProblems = !status.problems().isEmpty();
-        return new Output(status, isCheck ? health(status) : lines(status));
+        if (isCheck) {
+            return new Output(status, health(status));
+        }
+        var lines = new ArrayList<>(lines(status));
+        missingEngineApi(node).ifPresent(lines::add);
+        return new Output(status, lines);
+    }
+
+    private static Optional<String> missingEngineApi(ControlClient node) throws IOException {
+        try {
+            EngineApiReply reply = node.send(new GetEngineApi());
+            return reply.socket() == null ? Optional.of("no Engine API socket: " + reply.reason()) : Optional.empty();
+        } catch (BadInput _) {
+            return Optional.empty(); // The Java agent and releases up to 0.2.0 do not know the request.
+        }
     }
 
     @Override
@@ -101,6 +121,10 @@ final class StatusCommand extends ClientCommand {
         if (status.gossip() != null) {
             lines.add("gossip on " + status.gossip());
         }
+        ReachabilityReply reachability = status.reachability();
+        if (reachability != null && !reachability.state().equals("unknown")) {
+            lines.add("reachability: " + PathText.summary(reachability));
+        }
         addPeers(lines, status.peers());
         status.networks().forEach(network -> addNetwork(lines, network));
         addServices(lines, status.services());
@@ -116,14 +140,19 @@ final class StatusCommand extends ClientCommand {
             lines.add("no known peers");
             return;
         }
-        var table = new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS");
-        peers.forEach(peer -> table.row(
-                peer.name(),
-                peer.state(),
-                peer.dataPath(),
-                peer.packets(),
-                Objects.requireNonNullElse(peer.lastContact(), "never"),
-                String.valueOf(peer.endpoints())));
+        var table = new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS", "RTT", "PATH");
+        for (StatusReply.Peer peer : peers) {
+            PathReply path = peer.state().equals("failed") ? null : peer.path();
+            table.row(
+                    peer.name(),
+                    peer.state(),
+                    peer.dataPath().isEmpty() ? "outbound-only" : peer.dataPath(),
+                    peer.packets(),
+                    Objects.requireNonNullElse(peer.lastContact(), "never"),
+                    String.valueOf(peer.endpoints()),
+                    path == null ? "" : PathText.roundTrip(path.roundTripMillis()),
+                    path == null ? "" : PathText.kind(path));
+        }
         lines.addAll(table.lines(""));
     }
 

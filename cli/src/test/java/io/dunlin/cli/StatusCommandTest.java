@@ -3,6 +3,8 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.PathReply;
+import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.node.Problem;
@@ -46,9 +48,33 @@ class StatusCommandTest {
                 "host1",
                 "192.168.39.1 port 4789",
                 "192.168.39.1:7946",
+                new ReachabilityReply(
+                        "reachable", "", "192.168.39.1", List.of(), "none", List.of(), List.of(), List.of(), List.of()),
                 List.of(
-                        new StatusReply.Peer("host2", "alive", "192.168.39.2", "open", "2026-01-31T11:00:00Z", 1),
-                        new StatusReply.Peer("long-name", "failed", "192.168.39.30", "unknown", null, 0)),
+                        new StatusReply.Peer(
+                                "host2",
+                                "alive",
+                                "192.168.39.2",
+                                "open",
+                                "2026-01-31T11:00:00Z",
+                                1,
+                                new PathReply("direct", null, "192.168.39.2:4789", 0.25)),
+                        new StatusReply.Peer(
+                                "laptop",
+                                "alive",
+                                "",
+                                "open",
+                                null,
+                                0,
+                                new PathReply("relayed", "host2", "192.168.39.2:4789", 31.27)),
+                        new StatusReply.Peer(
+                                "long-name",
+                                "failed",
+                                "192.168.39.30",
+                                "unknown",
+                                null,
+                                0,
+                                new PathReply("direct", null, "192.168.39.30:4789", 0.3))),
                 List.of(backend),
                 List.of(web),
                 new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 1),
@@ -62,9 +88,11 @@ class StatusCommandTest {
                   endpoint web.2 of backend: process 7 does not run
                   node long-name: down
                 gossip on 192.168.39.1:7946
-                PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS
-                host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1
-                long-name   failed   192.168.39.30   unknown   never                  0
+                reachability: reachable, seen as 192.168.39.1
+                PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS   RTT      PATH
+                host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1           0.25ms   direct
+                laptop      alive    outbound-only   open      never                  0           31.3ms   relayed by host2
+                long-name   failed   192.168.39.30   unknown   never                  0           -        -
                 network backend: VNI 4096, 10.0.0.0/24, MTU 1409, encrypted
                   ENDPOINT   ADDRESSES   NODE    WHERE
                   web.1      10.0.0.2    host1   eth0 in /run/netns/web1
@@ -80,8 +108,8 @@ class StatusCommandTest {
                 .mapToObj(i -> new StatusReply.EndpointLocation("e" + i, "host1", List.of(), "in memory"))
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
-        var status =
-                new StatusReply("host1", "", null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
+        var status = new StatusReply(
+                "host1", "", null, null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
 
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)

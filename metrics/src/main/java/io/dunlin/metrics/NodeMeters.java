@@ -33,7 +33,7 @@ final class NodeMeters {
 
     /** All metrics, in output order. */
     static final List<Meter<NodeSnapshot>> ALL = Stream.of(
-                    node(), tcpMemory(), dataPath(), cluster(), networks(), services(), keys())
+                    node(), tcpMemory(), dataPath(), cluster(), PathMeters.all(), networks(), services(), keys())
             .flatMap(List::stream)
             .toList();
 
@@ -319,8 +319,7 @@ final class NodeMeters {
      * Counts the list elements by state, and adds one time series per state. States that do not occur are reported as
      * 0.
      */
-    private static <S extends Enum<S>, T> void addAll(
-            S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
+    static <S extends Enum<S>, T> void addAll(S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
         Map<S, Long> counts = items.stream().collect(groupingBy(stateOf, counting()));
         for (S state : states) {
             series.add(counts.getOrDefault(state, 0L), labelValue(state));
@@ -328,7 +327,7 @@ final class NodeMeters {
     }
 
     /** Converts an enum constant to a lowercase, hyphenated label value, which matches the CLI output. */
-    private static String labelValue(Enum<?> value) {
+    static String labelValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

@@ -5,8 +5,10 @@ import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeStats;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Reachability;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.vxlan.io.Traffic;
 import java.util.List;
@@ -23,6 +25,8 @@ record NodeSnapshot(
         NodeStats stats,
         Optional<ClusterStats> cluster,
         List<PeerStatus> peers,
+        List<PathStatus> paths,
+        Reachability reachability,
         List<Network> networks,
         Optional<KeysStatus> keys,
         PoolsStatus pools,
@@ -58,6 +62,8 @@ record NodeSnapshot(
                 node.stats(),
                 node.cluster(),
                 node.peers().all(),
+                node.paths().all(),
+                node.paths().reachability(),
                 node.networks().stream().map(Network::of).toList(),
                 node.keys(),
                 node.pools(),

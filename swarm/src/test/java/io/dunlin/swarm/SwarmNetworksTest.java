@@ -4,6 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PublishedPort;
@@ -92,5 +93,30 @@ class SwarmNetworksTest {
         managers.removeService("ingress", "db");
         managers.removeNetwork("ingress", false);
         assertThat(managers.networks()).extracting(SwarmNetwork::name).containsExactly("shop");
+    }
+
+    @Test
+    void aRefusedRemovalNamesTheEndpointOrContainerAndItsNode() throws IOException {
+        Swarm managers = manager.swarm();
+        managers.createNetwork(SHOP);
+        OverlayNetwork there = swarm.worker("h2").network("shop");
+        // Docker's driver reserves an address in this way before it knows the container's name.
+        IpAddress address =
+                there.reserveAddresses("docker-0123456789abcdef", List.of()).getFirst();
+        assertThatThrownBy(() -> managers.removeNetwork("shop", false))
+                .hasMessage("network shop is in use by the container with address " + address
+                        + " on node h2: stop or disconnect it first");
+
+        var _ = there.attach(
+                EndpointSpec.named("db").inMemory(), EndpointOptions.DEFAULT.reservation("docker-0123456789abcdef"));
+        OverlayNetwork here = manager.network("shop");
+        await(() -> here.peers().find("db").isPresent());
+        assertThatThrownBy(() -> managers.removeNetwork("shop", false))
+                .hasMessage("network shop is in use by container db on node h2: stop or disconnect it first");
+
+        managers.createNetwork(SwarmNetworkSpec.named("lab"));
+        var _ = manager.network("lab").attach(EndpointSpec.named("probe").inMemory());
+        assertThatThrownBy(() -> managers.removeNetwork("lab", false))
+                .hasMessage("network lab is in use by endpoint probe on node h1: detach it first");
     }
 }

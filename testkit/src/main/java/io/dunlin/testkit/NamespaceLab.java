@@ -205,8 +205,7 @@ public final class NamespaceLab implements AutoCloseable {
     @Override
     public void close() {
         for (Process process : started.reversed()) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            Program.kill(process);
             process.onExit().join();
         }
         for (String name : List.copyOf(namespaces).reversed()) {

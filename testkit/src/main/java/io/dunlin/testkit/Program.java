@@ -46,8 +46,7 @@ public final class Program {
                         .redirectOutput(output.toFile())
                         .start();
                 if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
+                    kill(process);
                     throw new AssertionError(
                             String.join(" ", command) + ": timed out after " + limit + "\n" + Files.readString(output));
                 }
@@ -61,5 +60,15 @@ public final class Program {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted: " + String.join(" ", command), e);
         }
+    }
+
+    /**
+     * Sends SIGKILL to a process and its descendants, parents first. In the opposite order, a supervisor such as
+     * nginx's master process replaces a killed worker before it is killed itself, and the replacement survives.
+     */
+    public static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 }

@@ -38,7 +38,18 @@ public final class ListenerCheck {
      * @throws BadInput if two listeners conflict; the message names both
      */
     public static void check(Optional<HostPort> metrics, Optional<HostPort> ui, Optional<NodePlan> plan) {
+        check(metrics, ui, plan.flatMap(each -> each.options().links().tlsListen()), plan);
+    }
+
+    /**
+     * Checks the listeners of a node whose TLS port for links may be set without a configuration file.
+     *
+     * @throws BadInput if two listeners conflict; the message names both
+     */
+    public static void check(
+            Optional<HostPort> metrics, Optional<HostPort> ui, Optional<HostPort> tls, Optional<NodePlan> plan) {
         var tcp = new ArrayList<Listener>();
+        tls.ifPresent(address -> tcp.add(new Listener("TLS links", address)));
         metrics.ifPresent(address -> tcp.add(new Listener("metrics", address)));
         ui.ifPresent(address -> tcp.add(new Listener("ui", address)));
         NodeConfig node = plan.map(NodePlan::node).orElse(null);

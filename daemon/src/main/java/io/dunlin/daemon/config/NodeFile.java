@@ -136,6 +136,8 @@ public final class NodeFile {
                 "node",
                 "dataPath",
                 "gossip",
+                "relay",
+                "links",
                 "keys",
                 "pools",
                 "names",
@@ -181,7 +183,7 @@ public final class NodeFile {
         // A default port that the file spells out was chosen by the user, like any other port.
         boolean isFixed = path.has("port") && port == NodeConfig.VXLAN_PORT
                 || gossip != null && GossipReader.namesDefaultPort(top);
-        var options = isFixed ? advertised.ports(PortPolicy.FIXED) : advertised;
+        var options = PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised);
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);

@@ -85,6 +85,11 @@ public record NodePlan(
                 location, settings, node.pools(pools), options, control, associations, networks, warnings, docker);
     }
 
+    /** Returns a copy with the given options. */
+    public NodePlan options(NodeOptions options) {
+        return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
+    }
+
     /** Returns a copy with the given DNS settings. */
     public NodePlan names(NamesConfig names) {
         return new NodePlan(

@@ -7,6 +7,7 @@ import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.engine.assembly.EngineSocket;
+import io.dunlin.node.Problem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -122,6 +124,19 @@ public final class EngineApiSocket implements Closeable {
 
     public EngineApiStatus status() {
         return status;
+    }
+
+    /**
+     * Reports a socket whose file has been deleted. A node that never had the socket has no problem, because only one
+     * node of a host can have the default path.
+     */
+    public List<Problem> problems() {
+        return status.socket().filter(Files::notExists).stream()
+                .map(path -> new Problem(
+                        Problem.ERROR,
+                        "Engine API socket",
+                        path + " has been deleted, so Docker clients cannot connect: restart the node"))
+                .toList();
     }
 
     @Override

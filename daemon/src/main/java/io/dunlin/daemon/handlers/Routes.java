@@ -23,6 +23,8 @@ import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.daemon.api.request.NodeRequests.GetPools;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
+import io.dunlin.daemon.api.request.NodeRequests.Ping;
 import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
 import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
@@ -49,6 +51,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
 import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.handlers.paths.PathHandler;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.daemon.handlers.plane.LocalServices;
@@ -125,6 +128,9 @@ public final class Routes {
                     : new StandaloneControlPlane(reconciler, networks, services);
             var routes = new ArrayList<>(
                     nodeResources(new NodeHandler(node, reload, services), new KeyHandler(node, mayReveal)));
+            var paths = new PathHandler(node, System.getenv());
+            routes.addAll(
+                    rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.addAll(networkResources(plane, networks, services));
             swarm.ifPresent(control -> routes.addAll(swarmResources(control::swarm, node.health()::problems)));
             return routes;

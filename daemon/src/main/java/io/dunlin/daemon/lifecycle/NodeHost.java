@@ -128,17 +128,23 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 plan,
                 next,
                 each -> RunningNode.start(
-                        blockForWorkloads(each),
-                        next,
-                        swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
-                        controlSocket,
-                        mayRevealKeys,
-                        log),
+                                blockForWorkloads(each),
+                                next,
+                                swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
+                                controlSocket,
+                                mayRevealKeys,
+                                log)
+                        .map(this::reportEngineApi),
                 each -> swarm.mode().gossip(each),
                 log);
         node = started;
         started.startMonitoring();
         return started;
+    }
+
+    private RunningNode reportEngineApi(RunningNode running) {
+        running.node().health().include(engineApi::problems);
+        return running;
     }
 
     private NodePlan blockForWorkloads(NodePlan plan) {

@@ -17,6 +17,13 @@ gossip:                      # discovers nodes and endpoints; if omitted, only r
   profile: lan               # probe timing: lan, wan or local; the same on all hosts
   label: production          # cluster name; default: none
   compression: true
+relay:                       # forwarding for members that cannot reach each other; docs/nat.md
+  enabled: true
+  maxPairs: 1024             # pairs of members at a time, 1 to 65536
+  maxRate: 10Gbit            # total rate, in kbit, Mbit or Gbit per second
+links:                       # TCP links of nodes behind NAT; docs/nat.md
+  tlsListen: 443             # also accepts links over TLS, PORT or HOST[:PORT]; default: disabled
+  proxy: none                # HTTP CONNECT proxy, http://HOST:PORT or none; default: HTTPS_PROXY
 keys:                        # key rotation for encrypted networks; requires gossip.keyFile
   every: 12h                 # rotation interval
   ringFile: /var/lib/dunlin/ring   # stores the key ring across restarts; default: none

@@ -2,7 +2,7 @@
 
 import {html, reconcile, set, write} from './dom.js';
 import {matches, NO_SWARM} from './model.js';
-import {ago, bits, compare, counted, integer, shortImage} from './text.js';
+import {ago, bits, compare, counted, integer, milliseconds, pathText, shortImage} from './text.js';
 
 /** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
 const MAX_ROWS = 500;
@@ -56,6 +56,8 @@ const LISTS = [
       column('Availability', '1fr', row => row.member?.availability ?? '', {when: onManager}),
       column('Platform', '1.2fr', row => row.member?.platform ?? '', {when: onManager}),
       column('Packets', '1fr', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
+      column('Path', '1.6fr', row => pathText(row.path), {full: row => [pathText(row.path), row.path?.address].filter(Boolean).join(' at '), state: row => row.path?.kind ?? ''}),
+      column('Round trip', '90px', row => milliseconds(row.path?.roundTripMillis), {by: row => row.path?.roundTripMillis ?? -1, isNumber: true}),
       column('Data path', '1.8fr', row => row.address),
       column('Last contact', '1fr', row => row.lastContact ? ago(row.lastContact) : ''),
       column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),

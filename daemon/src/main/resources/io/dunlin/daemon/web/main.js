@@ -6,7 +6,7 @@ import {drawLists} from './lists.js';
 import {drawMap} from './map.js';
 import {model, NO_SWARM} from './model.js';
 import {drawSwarm} from './swarm.js';
-import {counted, perSecond, kebabCase, integer} from './text.js';
+import {counted, perSecond, kebabCase, integer, reachabilityText} from './text.js';
 
 const POLL_INTERVAL = 1000;
 
@@ -55,6 +55,7 @@ function draw() {
   }
   document.title = `${now.node} · Dunlin`;
   write(at('node'), now.node);
+  write(at('reachability'), reachabilityText(now.reachability));
   drawHealth();
   drawSwarm(now);
   drawLegend();

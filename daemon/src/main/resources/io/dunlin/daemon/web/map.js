@@ -3,7 +3,7 @@
 import {reconcile, set, svg, write} from './dom.js';
 import {dotPosition, layOut, layOutGrid} from './layout.js';
 import {matches} from './model.js';
-import {bits, counted} from './text.js';
+import {bits, counted, milliseconds, pathText} from './text.js';
 
 /** The maximum number of endpoints drawn per host. More would overlap on most screens. */
 const MAX_DOTS = 1200;
@@ -45,7 +45,7 @@ export function drawMap(now, search, choose) {
   const self = layout.byName.get(now.node);
   reconcile(paths, now.hosts.filter(host => !host.isSelf), host => host.name, () => svg('line'), (line, host) => {
     const place = layout.byName.get(host.name);
-    set(line, 'class', 'path ' + (host.state === 'failed' ? 'failed' : host.packets));
+    set(line, 'class', 'path ' + (host.state === 'failed' ? 'failed' : [host.packets, host.path?.kind].join(' ')));
     set(line, 'x1', Math.round(self.x));
     set(line, 'y1', Math.round(self.y));
     set(line, 'x2', Math.round(place.x));
@@ -76,7 +76,7 @@ function makeHost(host, choose) {
 
 function drawHost(element, host, search) {
   const place = layout.byName.get(host.name);
-  const isFound = matches(search, host.name, host.address, host.state) || host.endpoints.some(endpoint => isFoundIn(endpoint, search));
+  const isFound = matches(search, host.name, host.address, host.state, pathText(host.path)) || host.endpoints.some(endpoint => isFoundIn(endpoint, search));
   const [ground, dots, , name, count] = element.children;
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
   const role = {leader: 'leader', reachable: 'manager', unreachable: 'manager'}[host.member?.managerStatus];
@@ -89,7 +89,7 @@ function drawHost(element, host, search) {
   write(name, host.name);
   const state = host.isSelf ? 'this node' : isWell ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state;
   write(count, role && isWell && !host.isSelf ? role : state);
-  element.summary = [host.name, role, state].filter(Boolean).join(' · ');
+  element.summary = [host.name, role, state, pathText(host.path), milliseconds(host.path?.roundTripMillis)].filter(Boolean).join(' · ');
   reconcile(dots, host.endpoints.slice(0, MAX_DOTS), endpoint => endpoint.key, () => svg('circle'), (dot, endpoint) => {
     const at = dotPosition(endpoint.index);
     const busy = Math.log10(1 + (endpoint.sent + endpoint.received) / 1000);
@@ -112,7 +112,7 @@ function describe(endpoint) {
 
 drawing.addEventListener('pointermove', event => {
   const endpoint = event.target.endpoint;
-  const text = endpoint ? describe(endpoint) : event.target.closest('.crowded .host')?.summary;
+  const text = endpoint ? describe(endpoint) : event.target.closest('.host')?.summary;
   tip.hidden = !text;
   if (text) {
     write(tip, text);

@@ -45,6 +45,7 @@ export function model(status, stats, overview, before, now) {
   const result = {
     at: now,
     node: status.node,
+    reachability: status.reachability,
     networks,
     endpoints,
     swarm: {...overview, isComplete: overview.nodes.length > 0},
@@ -95,7 +96,7 @@ function workloads(stats) {
 function hosts(status, endpoints, members) {
   const all = new Map([[status.node, {name: status.node, state: 'alive', packets: 'open', address: status.dataPath, isSelf: true, endpoints: []}]]);
   for (const peer of status.peers) {
-    all.set(peer.name, {name: peer.name, state: peer.state, packets: peer.packets, address: peer.dataPath, lastContact: peer.lastContact, endpoints: []});
+    all.set(peer.name, {name: peer.name, state: peer.state, packets: peer.packets, address: peer.dataPath || 'outbound-only', path: peer.state === 'failed' ? undefined : peer.path, lastContact: peer.lastContact, endpoints: []});
   }
   for (const member of members) {
     // A reinstalled host gossips under its name plus the start of its ID.

@@ -22,6 +22,22 @@ function scaled(value) {
   return value.toFixed(digits) + '\u202f' + UNITS[unit];
 }
 
+/** Formats a round-trip time, or returns an empty string if it has not been measured. */
+export function milliseconds(time) {
+  return time === undefined ? '' : time.toFixed(time < 10 ? 2 : time < 100 ? 1 : 0) + '\u202fms';
+}
+
+/** Describes the path to a peer, such as "relayed by host1". */
+export function pathText(path) {
+  return !path ? '' : path.relay ? `${path.kind} by ${path.relay}` : path.kind;
+}
+
+/** Describes whether other nodes can dial this one, or returns an empty string if that is unknown. */
+export function reachabilityText({state = 'unknown', observedAddress, homes} = {}) {
+  const homeText = state === 'outbound-only' && `home nodes: ${homes.join(', ') || 'none'}`;
+  return state === 'unknown' ? '' : [`This node is ${state}`, observedAddress && `seen as ${observedAddress}`, homeText].filter(Boolean).join(' · ');
+}
+
 export function integer(count) {
   return count.toLocaleString('en');
 }

@@ -234,4 +234,17 @@ class DaemonEngineApiTest {
             get(1, "/containers/json").assertRefused(503, "needs a container engine");
         }
     }
+
+    @Test
+    void aDeletedSocketIsAProblemOfTheNode() throws IOException {
+        try (var host = start(1)) {
+            send(1, "POST /swarm/init", "{" + addresses(1) + "}").ok();
+            var health = host.running().orElseThrow().health();
+            assertThat(health.problems()).noneMatch(each -> each.subject().equals("Engine API socket"));
+
+            Files.delete(socket(1));
+
+            assertThat(health.problems()).anyMatch(each -> each.detail().startsWith(socket(1) + " has been deleted"));
+        }
+    }
 }

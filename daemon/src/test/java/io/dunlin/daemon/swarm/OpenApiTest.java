@@ -10,12 +10,17 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.EngineApiReply;
+import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.OutputReply;
+import io.dunlin.daemon.api.reply.PathReply;
+import io.dunlin.daemon.api.reply.PingReply;
+import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
@@ -157,6 +162,16 @@ class OpenApiTest extends NodeUnderControl {
     @Test
     void eachAnswerIsAsDescribed() {
         Map.ofEntries(
+                        Map.entry("Peer", StatusReply.Peer.class),
+                        Map.entry("Path", PathReply.class),
+                        Map.entry("Reachability", ReachabilityReply.class),
+                        Map.entry("DialedPort", ReachabilityReply.Port.class),
+                        Map.entry("Link", ReachabilityReply.Link.class),
+                        Map.entry("Ping", PingReply.class),
+                        Map.entry("Probe", PingReply.Probe.class),
+                        Map.entry("Netcheck", NetcheckReply.class),
+                        Map.entry("Relay", NetcheckReply.Relay.class),
+                        Map.entry("Finding", NetcheckReply.Finding.class),
                         Map.entry("Running", ServiceTasks.class),
                         Map.entry("UpdatePolicy", ServiceTasks.Policy.class),
                         Map.entry("UpdateStatus", ServiceTasks.Update.class),

@@ -291,8 +291,22 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             host.pause(RETRY_DELAY);
             outcome = manager.change(command);
         }
+        if (outcome instanceof Outcome.Rejected rejected && isInUse(rejected)) {
+            throw Rejections.inUse(withNames(manager, before, rejected.message()));
+        }
         Commits.requireAccepted(outcome);
         return before;
+    }
+
+    /** Returns the rejection with the names of the endpoint that it refers to, if any, and of that endpoint's node. */
+    private String withNames(ClusterStore manager, SwarmNetwork network, String rejection) throws IOException {
+        return manager.read(state -> state.attached(network.id()).stream()
+                        .filter(each -> rejection.contains(NetworkUsers.reference(each)))
+                        .findFirst()
+                        .map(each -> Map.entry(NetworkUsers.reference(each), describe(state, each))))
+                .map(user ->
+                        new NetworkUsers(node, network.name()).withNames(rejection, user.getKey(), user.getValue()))
+                .orElse(rejection);
     }
 
     private static boolean isInUse(Outcome outcome) {

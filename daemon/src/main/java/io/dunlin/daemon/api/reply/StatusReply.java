@@ -7,9 +7,12 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Problem;
+import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
@@ -21,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the node's name
  * @param dataPath the address and port on which the data path listens
- * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip
+ * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip or is
+ *     outbound-only
+ * @param reachability whether other nodes can dial this one, or null if the node does not use gossip
  * @param peers the other nodes that are known through gossip
  * @param networks the networks that the node is attached to
  * @param services the services in those networks
@@ -33,6 +38,7 @@ public record StatusReply(
         String node,
         String dataPath,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReachabilityReply reachability,
         List<Peer> peers,
         List<Network> networks,
         List<ServicesReply.Service> services,
@@ -52,11 +58,13 @@ public record StatusReply(
      * The status of a peer node.
      *
      * @param state {@code alive}, {@code suspect} or {@code failed}
-     * @param dataPath the peer's address, followed by its port if that is not the cluster's port
+     * @param dataPath the peer's address, followed by its port if that is not the cluster's port; empty if the peer is
+     *     outbound-only
      * @param packets the round-trip reachability of the peer's data path: {@code open}, {@code blocked} or
      *     {@code unknown}
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
      * @param endpoints the number of endpoints that the peer has in this node's networks
+     * @param path the path to the peer, or null in the reply of release 0.2.0 or older
      */
     public record Peer(
             String name,
@@ -67,15 +75,20 @@ public record StatusReply(
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String lastContact,
 
-            int endpoints) {
-        static Peer of(PeerStatus peer, OptionalInt freePort) {
+            int endpoints,
+            @Nullable PathReply path) {
+        static Peer of(PeerStatus peer, OptionalInt freePort, PathReply path) {
+            IpAddress vtep = peer.path().vtep();
             return new Peer(
                     peer.name(),
                     peer.state().name().toLowerCase(Locale.ROOT),
-                    peer.path().vtep() + (freePort.isPresent() ? " port " + freePort.getAsInt() : ""),
+                    StandInAddress.is(vtep.high())
+                            ? ""
+                            : vtep + (freePort.isPresent() ? " port " + freePort.getAsInt() : ""),
                     peer.path().state().name().toLowerCase(Locale.ROOT),
                     time(peer.path().lastContact()),
-                    peer.endpoints());
+                    peer.endpoints(),
+                    path);
         }
 
         private static @Nullable String time(@Nullable Instant instant) {
@@ -159,12 +172,22 @@ public record StatusReply(
 
     public static StatusReply of(OverlayNode node, List<ServicesReply.Service> services, List<Waiting> waiting) {
         List<OverlayNetwork> networks = node.networks();
+        var paths = new HashMap<String, PathReply>();
+        node.paths().all().forEach(path -> paths.put(path.peer(), PathReply.of(path)));
+        Reachability reachability = node.paths().reachability();
         return new StatusReply(
                 node.name(),
                 node.dataPath() + " port " + node.dataPathPort(),
-                node.gossipAddress().map(Object::toString).orElse(null),
+                node.gossipAddress()
+                        .filter(_ -> reachability.state() != Reachability.State.OUTBOUND_ONLY)
+                        .map(Object::toString)
+                        .orElse(null),
+                node.gossipAddress().isPresent() ? ReachabilityReply.of(reachability) : null,
                 node.peers().all().stream()
-                        .map(each -> Peer.of(each, node.peers().freePort(each.name())))
+                        .map(each -> Peer.of(
+                                each,
+                                node.peers().freePort(each.name()),
+                                paths.getOrDefault(each.name(), PathReply.NONE)))
                         .toList(),
                 networks.stream().map(each -> Network.of(node.name(), each)).toList(),
                 services,

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.MetricsReply;
+import io.dunlin.daemon.api.reply.NetcheckReply;
+import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.PoolsReply;
 import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.api.reply.StatsReply;
@@ -58,6 +60,23 @@ public final class NodeRequests {
             return new TracePackets(IntNode.valueOf(packets));
         }
     }
+
+    /**
+     * Probes once the path to each node that a name resolves to.
+     *
+     * @param target the name or address of a node, an endpoint or a service
+     * @param timeout how long to wait for the responses, such as {@code 2s}
+     */
+    @Operation(name = "ping", kind = COMMAND)
+    public record Ping(String target, @Nullable String timeout) implements Request<PingReply> {}
+
+    /**
+     * Repeats the dial-back check, and returns its result with advice.
+     *
+     * @param timeout how long to wait for the check, such as {@code 10s}
+     */
+    @Operation(name = "netcheck", kind = COMMAND)
+    public record Netcheck(@Nullable String timeout) implements Request<NetcheckReply> {}
 
     /**
      * Reloads the node's configuration file and returns the changes.

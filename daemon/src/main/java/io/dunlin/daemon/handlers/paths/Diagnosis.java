@@ -1,0 +1,142 @@
+package io.dunlin.daemon.handlers.paths;
+
+import io.dunlin.daemon.api.reply.NetcheckReply.Finding;
+import io.dunlin.node.PathStatus;
+import io.dunlin.node.PeerPath;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.node.Reachability;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Derives the findings of {@code netcheck}, each with its remedy, from a node's reachability and paths. */
+final class Diagnosis {
+    private static final int MAX_NAMES = 5;
+
+    private final Reachability reachability;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Diagnosis(Reachability reachability) {
+        this.reachability = reachability;
+    }
+
+    /** Returns the findings, faults first. */
+    static List<Finding> of(Reachability reachability, List<PeerStatus> peers, List<PathStatus> paths) {
+        var diagnosis = new Diagnosis(reachability);
+        List<PeerStatus> live = peers.stream()
+                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
+                .toList();
+        switch (reachability.state()) {
+            case UNKNOWN -> diagnosis.unchecked(live.isEmpty());
+            case REACHABLE -> diagnosis.reachable();
+            case OUTBOUND_ONLY -> diagnosis.outboundOnly();
+            case UNREACHABLE -> diagnosis.unreachable();
+        }
+        diagnosis.peers(live, paths);
+        return diagnosis.findings.stream()
+                .sorted(Comparator.comparing(finding -> !finding.fault()))
+                .toList();
+    }
+
+    private void unchecked(boolean isAlone) {
+        if (isAlone) {
+            note("no other member is available to dial this node back", "join a cluster, or let another node join");
+        } else if (!reachability.membersWithoutSupport().isEmpty()) {
+            note("no member has dialed this node back", upgrade());
+        } else {
+            note("no member has dialed this node back", "run the check again, with a longer --timeout");
+        }
+    }
+
+    private void reachable() {
+        if (reachability.ports().stream().anyMatch(port -> !port.isOpen())) {
+            note("some ports cannot be dialed", openPorts());
+        }
+        if (!reachability.membersWithoutSupport().isEmpty()) {
+            note("nodes behind NAT cannot join while some members lack support for them", upgrade());
+        }
+    }
+
+    private void outboundOnly() {
+        if (reachability.homes().isEmpty()) {
+            fault(
+                    "this node has no link to a home node, so no member can reach it",
+                    "allow outbound TCP to the gossip port of a reachable member; if only HTTPS is allowed, start"
+                            + " that member with --tls-listen 443, and set HTTPS_PROXY here if a proxy is required");
+        } else if (reachability.homes().size() == 1) {
+            note(
+                    "this node is cut off if its only home node, "
+                            + reachability.homes().getFirst() + ", fails",
+                    "run a second member that this node can dial");
+        }
+        if (!reachability.membersWithoutSupport().isEmpty()) {
+            fault("some members cannot reach a node behind NAT", upgrade());
+        }
+        switch (reachability.nat()) {
+            case NO_UDP ->
+                note(
+                        "UDP is blocked, so all traffic uses TCP links, which are slower",
+                        "allow outbound UDP to the data-path port of the other members");
+            case ENDPOINT_DEPENDENT ->
+                note(
+                        "the NAT uses another port for each destination, so traffic to other nodes behind NAT is usually"
+                                + " relayed",
+                        "turn off port randomization on the router, or " + openPorts());
+            case UNKNOWN, NONE, ENDPOINT_INDEPENDENT -> {}
+        }
+    }
+
+    private void unreachable() {
+        fault(
+                reachability.reason().isEmpty() ? "other nodes cannot dial this node" : reachability.reason(),
+                openPorts());
+        if (!reachability.membersWithoutSupport().isEmpty()) {
+            fault("this node cannot work behind NAT while some members lack support for that", upgrade());
+        }
+    }
+
+    private void peers(List<PeerStatus> live, List<PathStatus> paths) {
+        Set<String> withoutPath = paths.stream()
+                .filter(path -> path.kind() == PathStatus.Kind.NONE)
+                .map(PathStatus::peer)
+                .collect(Collectors.toSet());
+        List<String> cutOff = live.stream()
+                .filter(peer -> withoutPath.contains(peer.name()) || peer.path().state() == PeerPath.State.BLOCKED)
+                .map(PeerStatus::name)
+                .toList();
+        if (!cutOff.isEmpty()) {
+            fault(
+                    "no path carries traffic to " + names(cutOff),
+                    "run netcheck there too; allow UDP between the data-path ports, or enable relaying on a member"
+                            + " that both nodes reach, which requires a gossip key");
+        }
+    }
+
+    private String openPorts() {
+        String closed = reachability.ports().stream()
+                .filter(port -> !port.isOpen())
+                .map(port -> port.port() + "/" + port.protocol())
+                .collect(Collectors.joining(", "));
+        return "allow inbound " + (closed.isEmpty() ? "traffic to the gossip and data-path ports" : closed)
+                + " in the firewall; behind NAT, forward the same ports and advertise the public address";
+    }
+
+    private String upgrade() {
+        return "upgrade " + names(reachability.membersWithoutSupport());
+    }
+
+    private static String names(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+    }
+
+    private void fault(String what, String remedy) {
+        findings.add(new Finding(true, what, remedy));
+    }
+
+    private void note(String what, String remedy) {
+        findings.add(new Finding(false, what, remedy));
+    }
+}
