@@ -1,0 +1,72 @@
+package io.dunlin.node.traversal;
+
+import io.dunlin.node.routes.NextHop;
+import org.jspecify.annotations.Nullable;
+
+/** What the pings on one path to one peer have shown. */
+final class PathState {
+    final Path path;
+
+    long lastSent = Alarm.NEVER;
+    long lastAnswer = Alarm.NEVER;
+
+    /** The time of the peer's last ping on this path. */
+    long lastPinged = Alarm.NEVER;
+
+    /** The number of pings sent since the last answer. */
+    int unanswered;
+
+    /** The time of the first of the {@link #unanswered} pings. */
+    long silentSince;
+
+    /** The number of pings still to send, unless one is answered first. */
+    int tries;
+
+    long nextTry;
+
+    /** The latest round-trip time in nanoseconds, or -1. */
+    long roundTripNanos = -1;
+
+    /** The smoothed round-trip time in milliseconds (RFC 6298 section 2), or 0 if it is unknown. */
+    long smoothedRoundTrip;
+
+    /** Whether the last relay reaches the peer over a link. */
+    boolean endsOverLink;
+
+    /** Whether the relay hands packets to a second relay. */
+    boolean hasSecondRelay;
+
+    /** This node's address, as the peer sees it on this path. */
+    NextHop.@Nullable Udp observed;
+
+    PathState(Path path) {
+        this.path = path;
+    }
+
+    boolean isVerified() {
+        return lastAnswer != Alarm.NEVER;
+    }
+
+    /** Schedules up to the given number of pings, the first of them at once. */
+    void probe(int count, long now) {
+        tries = Math.max(tries, count);
+        nextTry = now;
+    }
+
+    void sent(long now) {
+        if (unanswered == 0) {
+            silentSince = now;
+        }
+        unanswered++;
+        lastSent = now;
+    }
+
+    void answered(long elapsedNanos, long now) {
+        long elapsed = elapsedNanos / 1_000_000;
+        smoothedRoundTrip = isVerified() ? (7 * smoothedRoundTrip + elapsed) / 8 : elapsed;
+        roundTripNanos = elapsedNanos;
+        lastAnswer = now;
+        unanswered = 0;
+        tries = 0;
+    }
+}
