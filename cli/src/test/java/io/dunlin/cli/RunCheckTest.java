@@ -3,6 +3,8 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.node.LinkOptions;
+import io.dunlin.node.RelayOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /**
  * Tests that {@code run --check} rejects configurations with which startup would fail or hang, and that a failed start
@@ -72,6 +75,7 @@ class RunCheckTest {
             gossip: {advertise: "fd00::2:7000"}                                               | write [fd00::2]:7000
             names: {upstream: ["fd00::2:53"]}                                                 | write [fd00::2]:53
             metrics: "::1:9464"                                                               | write [::1]:9464
+            gossip: {}; links: {tlsListen: 7946}                                              | TLS links and gossip both listen
             metrics: 9000; ui: "0.0.0.0:9000"                                                 | both listen on TCP port 9000
             pools: {stateFile: missing/pools}                                                 | does not exist
             pools: {stateFile: .}                                                             | not a regular file
@@ -131,5 +135,37 @@ class RunCheckTest {
                 process.destroyForcibly();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --relay=off                             | --relay: "off": expected true or false
+            --relay-max-pairs=0                     | --relay-max-pairs: invalid number
+            --relay-max-rate=fast                   | --relay-max-rate: "fast" is not a valid rate
+            --tls-listen=0                          | --tls-listen: "0" has an invalid port
+            --tls-listen=9000 --ui=9000             | TLS links and ui both listen on TCP port 9000
+            --link-proxy=http://me:hunter2@proxy:80 | --link-proxy: the URL contains credentials
+            """)
+    void theFlagsForPathsAreCheckedForANodeThatWaitsForASwarm(String flags, String message) throws IOException {
+        assertThat(check("# no node", flags.split(" ", -1))).isEqualTo(2);
+        assertThat(err.toString()).contains(message).doesNotContain("hunter2");
+    }
+
+    @Test
+    void aFlagForPathsReplacesOnlyItsOwnKey() throws IOException {
+        Path file = Files.writeString(directory.resolve("node.yaml"), """
+                node: n
+                dataPath: {address: 192.0.2.1}
+                relay: {enabled: false, maxPairs: 7}
+                links: {tlsListen: 443, proxy: none}
+                """);
+        var run = new RunCommand();
+        new CommandLine(run)
+                .parseArgs("--config=" + file, "--relay=true", "--relay-max-rate=8kbit", "--tls-listen=8443");
+
+        assertThat(run.plan().options().relay())
+                .isEqualTo(RelayOptions.DEFAULT.maxPairs(7).bytesPerSecond(1000));
+        assertThat(run.plan().options().links())
+                .isEqualTo(LinkOptions.DEFAULT.tlsListen("0.0.0.0:8443").noProxy());
     }
 }

@@ -7,8 +7,8 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Reachability;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Derives the findings of {@code netcheck}, each with its remedy, from a node's reachability and paths. */
@@ -98,12 +98,14 @@ final class Diagnosis {
     }
 
     private void peers(List<PeerStatus> live, List<PathStatus> paths) {
-        Set<String> withoutPath = paths.stream()
-                .filter(path -> path.kind() == PathStatus.Kind.NONE)
-                .map(PathStatus::peer)
-                .collect(Collectors.toSet());
+        var kinds = new HashMap<String, PathStatus.Kind>();
+        paths.forEach(path -> kinds.put(path.peer(), path.kind()));
         List<String> cutOff = live.stream()
-                .filter(peer -> withoutPath.contains(peer.name()) || peer.path().state() == PeerPath.State.BLOCKED)
+                .filter(peer -> switch (kinds.getOrDefault(peer.name(), PathStatus.Kind.DIRECT)) {
+                    case DIRECT -> peer.path().state() == PeerPath.State.BLOCKED;
+                    case PUNCHED, RELAYED, LINK -> false;
+                    case NONE -> true;
+                })
                 .map(PeerStatus::name)
                 .toList();
         if (!cutOff.isEmpty()) {
