@@ -2,13 +2,16 @@
  * Cluster membership and eventually consistent tables for thousands of nodes, wire-compatible with
  * hashicorp/memberlist. This module depends on no other Dunlin module.
  */
-@SuppressWarnings("module") // the qualified export names io.dunlin.node, which is compiled later
+@SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.gossip {
     requires static transitive org.jspecify;
     requires org.pcollections;
     requires org.slf4j;
 
     exports io.dunlin.gossip;
+    exports io.dunlin.gossip.links to
+            io.dunlin.node,
+            io.dunlin.swarm;
     exports io.dunlin.gossip.log to
             io.dunlin.node;
     exports io.dunlin.gossip.transport;

@@ -157,7 +157,8 @@ class ArchitectureTest {
                 .check(CLASSES);
         noClasses()
                 .that(resideInAPackage("io.dunlin.gossip.."))
-                .and(not(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
+                .and(not(resideInAnyPackage(
+                        "io.dunlin.gossip.links..", "io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
                 .and(not(nameMatching("io\\.dunlin\\.gossip\\.Gossip(Threads)?(\\$.*)?"))) // the assembly
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets.."))

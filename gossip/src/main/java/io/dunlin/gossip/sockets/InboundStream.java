@@ -1,5 +1,6 @@
 package io.dunlin.gossip.sockets;
 
+import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Clock.Timer;
 import io.dunlin.gossip.transport.Transport.Receiver;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream opened by a peer. It carries one request and at most one response, and is then closed. The whole exchange
- * has a fixed deadline, which incoming data does not extend. Confined to the event loop.
+ * has a fixed deadline, which incoming data does not extend. A connection that starts with the preamble of a link is
+ * handed over to the {@link LinkServer} instead. Confined to the event loop.
  */
 final class InboundStream implements PeerStreams.Stream, StreamMemory {
     private final Shared shared;
@@ -24,6 +26,8 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
     private final MessageCollector collector;
     private @Nullable Timer deadline;
     private byte @Nullable [] response;
+    private @Nullable SelectionKey key;
+    private boolean hasReceived;
     private boolean isComplete;
     private boolean isRejected;
     private boolean isClosed;
@@ -33,6 +37,7 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
      *
      * @param streams the registry that admits streams and provides memory for their requests
      * @param responseBudget the memory budget for responses
+     * @param links the server that takes over links, or null if the member accepts none
      */
     record Shared(
             EventLoop loop,
@@ -41,7 +46,8 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
             StreamBudget responseBudget,
             TransportCounters counters,
             Faults faults,
-            long timeoutNanos) {}
+            long timeoutNanos,
+            @Nullable LinkServer links) {}
 
     private InboundStream(Shared shared, SocketChannel channel, InetSocketAddress peer) {
         this.shared = shared;
@@ -75,7 +81,7 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
     private void start() {
         deadline = shared.loop().schedule(shared.timeoutNanos(), () -> reject(TransportCounter.STREAMS_REFUSED_LATE));
         try {
-            connection.register(SelectionKey.OP_READ, this::ready);
+            key = connection.register(SelectionKey.OP_READ, this::ready);
         } catch (IOException e) { // the peer has already disconnected
             close();
         }
@@ -142,6 +148,12 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
     }
 
     private boolean consume(ByteBuffer input) {
+        LinkServer links = shared.links();
+        if (!hasReceived && links != null && LinkServer.isPreamble(input.get(input.position()))) {
+            handOver(links, input);
+            return false;
+        }
+        hasReceived = true;
         switch (collector.add(input)) {
             case INCOMPLETE -> {}
             case WHOLE -> answer();
@@ -150,6 +162,16 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
             case NO_MEMORY -> reject(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         }
         return !isComplete && !isClosed;
+    }
+
+    private void handOver(LinkServer links, ByteBuffer input) {
+        byte[] alreadyRead = new byte[input.remaining()];
+        input.get(alreadyRead);
+        release();
+        if (key != null) {
+            key.cancel();
+        }
+        links.accept(connection.channel(), alreadyRead);
     }
 
     private void answer() {
@@ -179,6 +201,15 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
         if (isClosed) {
             return;
         }
+        release();
+        if (!isComplete && !isRejected) {
+            shared.counters().increment(TransportCounter.STREAMS_BROKEN);
+        }
+        shared.faults().close(connection.channel());
+    }
+
+    /** Gives up everything but the connection itself. */
+    private void release() {
         isClosed = true;
         if (deadline != null) {
             deadline.cancel();
@@ -189,9 +220,5 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
             shared.responseBudget().release(response.length);
             response = null;
         }
-        if (!isComplete && !isRejected) {
-            shared.counters().increment(TransportCounter.STREAMS_BROKEN);
-        }
-        shared.faults().close(connection.channel());
     }
 }
