@@ -743,6 +743,8 @@ components:
         os: {type: string}
         architecture: {type: string}
         engineLabels: {$ref: '#/components/schemas/Labels'}
+        isTemporary: {type: boolean}
+        isOutboundOnly: {type: boolean}
     Network:
       type: object
       properties:

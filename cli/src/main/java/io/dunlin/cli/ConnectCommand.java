@@ -65,6 +65,10 @@ final class ConnectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         var _ = ForwardingSpec.parse(null, target, false); // Validates the target before contacting or starting a node.
+        if (forwarding.readsStandardInput()) {
+            throw new BadInput(
+                    "--token-file - cannot be used with connect, which sends standard input to the target: name a file");
+        }
         var events = new ArrayBlockingQueue<Event>(MAX_EVENTS);
         try (ForwardingNode node = forwarding.open(this::printNotice)) {
             Thread.ofVirtual().start(() -> listen(node, events));

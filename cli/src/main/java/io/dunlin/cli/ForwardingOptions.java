@@ -12,6 +12,8 @@ import io.dunlin.daemon.forward.TemporaryNode;
 import io.dunlin.daemon.lifecycle.Readiness;
 import io.dunlin.gossip.GossipConfig;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ final class ForwardingOptions {
         }
     }
 
+    /** Returns whether {@link #open} reads a join token from standard input. */
+    boolean readsStandardInput() {
+        return join.readsStandardInput();
+    }
+
     /**
      * Connects to the running node or, with {@code --join}, starts a temporary node. The temporary node leaves the
      * cluster when the program exits, even if it is terminated by a signal.
@@ -67,11 +74,18 @@ final class ForwardingOptions {
         }
         // Log only errors, because the command prints its own progress messages.
         ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT);
-        GossipConfig gossip = join.config(HostName.temporary(), notes);
         var readiness = (TemporaryNode.Readiness) node ->
                 new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);
-        TemporaryNode node =
-                new CloseOnExit<>(() -> TemporaryNode.join(gossip, network.value(), readiness, notes)).start();
+        String name = HostName.temporary();
+        Optional<TemporaryNode.SwarmAccess> swarm = join.swarm(name, notes);
+        Callable<TemporaryNode> start;
+        if (swarm.isPresent()) {
+            start = () -> TemporaryNode.join(swarm.get(), network.value(), readiness, notes);
+        } else {
+            GossipConfig gossip = join.config(name, notes);
+            start = () -> TemporaryNode.join(gossip, network.value(), readiness, notes);
+        }
+        TemporaryNode node = new CloseOnExit<>(start).start();
         notes.accept(node.joinMessage());
         return node;
     }

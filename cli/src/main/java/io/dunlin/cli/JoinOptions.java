@@ -1,16 +1,21 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.config.InterfaceAddress;
+import io.dunlin.daemon.config.JoinTokenText;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.forward.TemporaryNode;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -22,7 +27,7 @@ final class JoinOptions {
             names = "--join",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Join a cluster as a temporary node through the given member, instead of using a node on this host. Requires no privileges. Repeatable.")
+                    "Join a cluster or a swarm as a temporary node through the given member, instead of using a node on this host. Requires no privileges. Repeatable.")
     private List<String> members = List.of();
 
     @Option(
@@ -31,6 +36,13 @@ final class JoinOptions {
             description =
                     "Set the address at which other nodes reach this host (with --join). Default: the source address of the route to the member.")
     private @Nullable String dataPath;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description =
+                    "Join a swarm with the token in FILE (with --join). The default port of the member is then 2377.")
+    private @Nullable Path tokenFile;
 
     @Mixin
     private GossipOptions gossip = new GossipOptions();
@@ -44,7 +56,45 @@ final class JoinOptions {
         if (members.isEmpty() && (dataPath != null || gossip.isPresent())) {
             throw new BadInput("--data-path-addr, --key-file, --label and --profile require --join");
         }
+        if (members.isEmpty() && tokenFile != null) {
+            throw new BadInput("--token-file requires --join with the address of a member of the swarm");
+        }
         return !members.isEmpty();
+    }
+
+    /**
+     * Returns what the temporary node needs to join a swarm, or empty without {@code --token-file}.
+     *
+     * @param warnings receives a warning if all users can read the token
+     */
+    Optional<TemporaryNode.SwarmAccess> swarm(String node, Consumer<String> warnings) throws IOException {
+        if (tokenFile == null) {
+            return Optional.empty();
+        }
+        if (gossip.isPresent()) {
+            throw new BadInput(
+                    "--token-file cannot be combined with --key-file, --label or --profile: a swarm's managers decide these");
+        }
+        List<HostPort> addresses;
+        try {
+            addresses = parseMembers(SwarmConfig.MANAGER_PORT);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput("--join " + e.getMessage(), e);
+        }
+        String token = JoinTokenText.read(tokenFile);
+        JoinTokenText.warning(tokenFile).ifPresent(warnings);
+        return Optional.of(new TemporaryNode.SwarmAccess(
+                node, localAddress(addresses.getFirst()).toString(), addresses, token));
+    }
+
+    boolean readsStandardInput() {
+        return Path.of("-").equals(tokenFile);
+    }
+
+    private List<HostPort> parseMembers(int defaultPort) {
+        return members.stream()
+                .map(member -> TypedAddress.parse(member, defaultPort))
+                .toList();
     }
 
     /**
@@ -55,10 +105,7 @@ final class JoinOptions {
      */
     GossipConfig config(String node, Consumer<String> warnings) {
         try {
-            GossipConfig joining = GossipConfig.named(node)
-                    .seeds(members.stream()
-                            .map(member -> TypedAddress.parse(member, GossipConfig.DEFAULT_PORT))
-                            .toList());
+            GossipConfig joining = GossipConfig.named(node).seeds(parseMembers(GossipConfig.DEFAULT_PORT));
             IpAddress localAddress = localAddress(joining.seeds().getFirst());
             String listen = new HostPort(localAddress.toString(), GossipConfig.DEFAULT_PORT).toString();
             return gossip.applyTo(joining.listen(listen), warnings);

@@ -2,8 +2,10 @@ package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.RelayOptions;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import java.nio.file.Path;
@@ -26,7 +28,10 @@ public final class SwarmConfig {
     public static final int MANAGER_PORT = 2377;
 
     private final NodeConfig node;
-    private final Path directory;
+
+    /** The state directory, or null for a temporary node. */
+    private final @Nullable Path directory;
+
     private final @Nullable String advertise;
     private final HostPort listen;
     private final Consumer<String> news;
@@ -39,7 +44,7 @@ public final class SwarmConfig {
 
     private SwarmConfig(
             NodeConfig node,
-            Path directory,
+            @Nullable Path directory,
             @Nullable String advertise,
             HostPort listen,
             Consumer<String> news,
@@ -47,6 +52,10 @@ public final class SwarmConfig {
             NodeOptions tuning,
             boolean publishesPorts,
             boolean isLiveRestore) {
+        if (directory == null && (!runners.isEmpty() || publishesPorts || isLiveRestore)) {
+            throw new IllegalStateException("node \"" + node.name() + "\" is temporary, so it can neither run tasks nor"
+                    + " publish ports: give it a state directory with SwarmConfig.of");
+        }
         this.node = node;
         this.directory = directory;
         this.advertise = advertise;
@@ -66,6 +75,22 @@ public final class SwarmConfig {
      *     owner-only permissions, because it contains private keys
      */
     public static SwarmConfig of(NodeConfig node, Path directory) {
+        return create(node, Objects.requireNonNull(directory));
+    }
+
+    /**
+     * Returns the configuration of a temporary node, for {@link SwarmNode#join}. Such a node has no state directory,
+     * runs no tasks, and can use only attachable networks. It is a worker whatever its token. It is removed from the
+     * swarm, and its addresses are released, when it is closed or after it has been unreachable for about 20 seconds.
+     *
+     * @param node the overlay node's configuration, which must have a data-path address. If it has the default port, the
+     *     node uses the swarm's
+     */
+    public static SwarmConfig temporary(NodeConfig node) {
+        return create(node, null);
+    }
+
+    private static SwarmConfig create(NodeConfig node, @Nullable Path directory) {
         if (node.dataPath() == null) {
             throw new IllegalArgumentException("node \"" + node.name()
                     + "\" has no data-path address: set the address at which other nodes reach it");
@@ -88,8 +113,8 @@ public final class SwarmConfig {
     }
 
     /**
-     * Sets the advertised address, which other nodes use to reach this host. This is needed if the host is behind NAT
-     * and is therefore reached at an address other than its data-path address.
+     * Sets the advertised address, which other nodes use to reach this host. This is needed if a router forwards the
+     * node's ports from an address other than its data-path address. A worker that cannot be dialed needs none.
      */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // validate early rather than when the node starts
@@ -162,34 +187,30 @@ public final class SwarmConfig {
      * remaining data. See {@link NodeOptions#drainTimeout(Duration)}.
      */
     public SwarmConfig drainTimeout(Duration timeout) {
-        return new SwarmConfig(
-                node,
-                directory,
-                advertise,
-                listen,
-                news,
-                runners,
-                tuning.drainTimeout(timeout),
-                publishesPorts,
-                isLiveRestore);
+        return tuned(tuning.drainTimeout(timeout));
     }
 
     /** Limits the total heap memory that the node uses for TCP buffers. See {@link NodeOptions#bufferLimit}. */
     public SwarmConfig bufferLimit(long bytes) {
-        return new SwarmConfig(
-                node,
-                directory,
-                advertise,
-                listen,
-                news,
-                runners,
-                tuning.bufferLimit(bytes),
-                publishesPorts,
-                isLiveRestore);
+        return tuned(tuning.bufferLimit(bytes));
+    }
+
+    /** Sets the TLS port on which the node accepts links, and its proxy. See {@link NodeOptions#links(LinkOptions)}. */
+    public SwarmConfig links(LinkOptions links) {
+        return tuned(tuning.links(links));
+    }
+
+    /** Limits the traffic that the node relays for other members. See {@link NodeOptions#relay(RelayOptions)}. */
+    public SwarmConfig relay(RelayOptions limits) {
+        return tuned(tuning.relay(limits));
+    }
+
+    private SwarmConfig tuned(NodeOptions other) {
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, other, publishesPorts, isLiveRestore);
     }
 
     SwarmMembership.Settings membership() {
-        return new SwarmMembership.Settings(node.name(), directory, listen, advertisedAddress(), news);
+        return new SwarmMembership.Settings(node.name(), directory, listen, advertisedAddress(), news, tuning.links());
     }
 
     boolean isLiveRestore() {
@@ -205,8 +226,22 @@ public final class SwarmConfig {
         return node;
     }
 
-    /** Returns the directory in which the node stores its swarm state. */
+    /** Returns whether this is the configuration of a {@linkplain #temporary temporary node}. */
+    public boolean isTemporary() {
+        return directory == null;
+    }
+
+    /**
+     * Returns the directory in which the node stores its swarm state.
+     *
+     * @throws IllegalStateException if the node is temporary
+     */
     public Path directory() {
+        if (directory == null) {
+            throw new IllegalStateException(
+                    "node \"" + node.name() + "\" is temporary, so it has no state directory and"
+                            + " can only join a swarm as a worker: use SwarmNode.join, or SwarmConfig.of");
+        }
         return directory;
     }
 
@@ -221,7 +256,7 @@ public final class SwarmConfig {
 
     @Override
     public String toString() {
-        return node + ", in " + directory + ", advertised as " + advertisedAddress() + ", manager listening on "
-                + listen;
+        return node + (directory == null ? ", temporary" : ", in " + directory) + ", advertised as "
+                + advertisedAddress() + ", manager listening on " + listen;
     }
 }

@@ -58,7 +58,9 @@ public interface SwarmMember {
         return Map.of();
     }
 
-    /** Returns the node's address in the underlay, or empty if the queried node does not know it. */
+    /** Returns the node's address in the underlay, or empty if the queried node does not know it. For a node behind NAT,
+     * this is the address from which it connects, which several nodes can share.
+     */
     default Optional<IpAddress> ipAddress() {
         return Optional.empty();
     }
@@ -76,6 +78,16 @@ public interface SwarmMember {
     /** Returns the memory that tasks can reserve, in bytes, or 0 if it has not been reported. */
     default long memoryBytes() {
         return 0;
+    }
+
+    /** Returns whether the node is {@linkplain SwarmConfig#temporary temporary}: it is removed when its program ends. */
+    default boolean isTemporary() {
+        return false;
+    }
+
+    /** Returns whether the node cannot be dialed, usually because it is behind NAT. Such a node cannot be a manager. */
+    default boolean isOutboundOnly() {
+        return false;
     }
 
     /** Returns the revision of the node's role, availability and labels. */

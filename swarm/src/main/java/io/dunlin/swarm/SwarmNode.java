@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.assembly.EmbeddedNode;
@@ -73,13 +74,16 @@ public final class SwarmNode implements AutoCloseable {
      *
      * @param token the join token, which determines the node's role; get it from {@link #joinToken} or
      *     {@code overlay-node swarm join-token} on a manager
-     * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond
+     * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond. The gossip port
+     *     or the TLS port of any member works too
      * @throws IllegalArgumentException if the token is malformed
      * @throws IOException if the token is rejected, no manager responds, or the responding manager belongs to another
      *     swarm
      */
     public static SwarmNode join(SwarmConfig config, String token, String... managers) throws IOException {
-        requireNoMembership(config);
+        if (!config.isTemporary()) {
+            requireNoMembership(config);
+        }
         return start(config, SwarmMembership.join(config.membership(), token, addresses(managers)));
     }
 
@@ -112,7 +116,7 @@ public final class SwarmNode implements AutoCloseable {
      * stored. The node recovers its previous state even if no manager is reachable.
      */
     public static Optional<SwarmNode> resume(SwarmConfig config) throws IOException {
-        return hasMembership(config)
+        return !config.isTemporary() && hasMembership(config)
                 ? Optional.of(start(config, SwarmMembership.resume(config.membership())))
                 : Optional.empty();
     }
@@ -124,6 +128,7 @@ public final class SwarmNode implements AutoCloseable {
      * @throws IOException if this node was not a manager
      */
     public static SwarmNode resumeAlone(SwarmConfig config) throws IOException {
+        var _ = config.directory(); // Rejects a temporary node.
         return start(config, SwarmMembership.forceNewCluster(config.membership()));
     }
 
@@ -160,11 +165,16 @@ public final class SwarmNode implements AutoCloseable {
         try {
             preparation.run(membership);
             membership.activate();
-            OverlayNode overlay = membership.startNode(config.node(), config.options(), config.advertisedAddress());
+            NodeConfig own = config.isTemporary() && config.node().port() == NodeConfig.VXLAN_PORT
+                    ? config.node().port(membership.dataPathPort())
+                    : config.node();
+            OverlayNode overlay = membership.startNode(own, config.options(), config.advertisedAddress());
             started.push(overlay::close);
             var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
             started.push(config.isLiveRestore() ? node::closeWithoutStoppingTasks : node);
-            node.startExtensions(config.directory());
+            if (!config.isTemporary()) {
+                node.startExtensions(config.directory());
+            }
             return new SwarmNode(node, membership, config.isLiveRestore());
         } catch (IOException | RuntimeException e) {
             for (Closeable each : started) {
@@ -297,7 +307,8 @@ public final class SwarmNode implements AutoCloseable {
 
     /**
      * Stops the node. It remains a member of the swarm, and keeps its networks and addresses. Its tasks are drained and
-     * stopped, unless {@linkplain SwarmConfig#liveRestore live restore} is enabled. Idempotent.
+     * stopped, unless {@linkplain SwarmConfig#liveRestore live restore} is enabled. A {@linkplain SwarmConfig#temporary
+     * temporary node} leaves the swarm instead. Idempotent.
      */
     @Override
     public void close() throws IOException {

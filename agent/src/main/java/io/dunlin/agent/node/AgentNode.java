@@ -98,7 +98,9 @@ public final class AgentNode {
      * @throws IOException if the node cannot start, or the network contradicts the options
      */
     public Overlay start() throws IOException, InterruptedException {
-        if (options.config().isPresent() || options.state().isPresent()) {
+        if (options.config().isPresent()
+                || options.state().isPresent()
+                || options.tokenFile().isPresent()) {
             var _ = modules.test("java.logging"); // The YAML parser and the certificate library refer to it.
         }
         Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options));
@@ -183,7 +185,9 @@ public final class AgentNode {
                 throw new BadInput("cannot create the state directory " + state + ": " + OneLine.reason(e), e);
             }
         }
-        return new GossipCluster(options, file, name, progress);
+        return options.tokenFile().isPresent()
+                ? new SwarmCluster(options, file, name, progress, resources)
+                : new GossipCluster(options, file, name, progress);
     }
 
     private OverlayNode start(Cluster cluster, NodePlan plan) throws IOException {

@@ -146,7 +146,7 @@ final class SeedSearch {
     private String rejection(HostPort seed) {
         return "the node at " + seed + " rejects this JVM: "
                 + (config.keyRing() == null
-                        ? "if the cluster has a key, add key-file=FILE; to join a swarm, use token-file and state"
+                        ? "if the cluster has a key, add key-file=FILE; to join a swarm, use token-file"
                         : "the key differs from the cluster's, or the cluster has none; give all nodes the same key-file");
     }
 

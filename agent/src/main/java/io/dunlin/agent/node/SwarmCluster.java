@@ -9,6 +9,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -28,14 +29,16 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A swarm, which the node joins as a worker that runs no tasks and publishes no ports. It stays a member when it exits. */
+/** A swarm, which the node joins as a worker that runs no tasks and publishes no ports. With a state directory, it stays
+ * a member when it exits. Without one, it is a temporary node.
+ */
 final class SwarmCluster implements Cluster {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final AgentOptions options;
     private final Optional<NodePlan> file;
     private final String name;
-    private final Path directory;
+    private final Optional<Path> directory;
     private final Progress progress;
     private final Resources resources;
 
@@ -45,7 +48,7 @@ final class SwarmCluster implements Cluster {
         this.options = options;
         this.file = file;
         this.name = name;
-        this.directory = options.state().orElseThrow();
+        this.directory = options.state();
         this.progress = progress;
         this.resources = resources;
     }
@@ -53,7 +56,8 @@ final class SwarmCluster implements Cluster {
     @Override
     public NodePlan find() throws IOException, InterruptedException {
         if (options.keyFile().isPresent() || !options.subnets().isEmpty()) {
-            throw new BadInput(directory + " belongs to a member of a swarm, whose managers decide on keys and subnets:"
+            throw new BadInput(directory.orElseThrow()
+                    + " belongs to a member of a swarm, whose managers decide on keys and subnets:"
                     + " remove key-file and subnet, or choose another state directory");
         }
         if (options.network().isEmpty()
@@ -61,7 +65,7 @@ final class SwarmCluster implements Cluster {
             throw new BadInput(
                     "in a swarm, the option network is required: \"overlay-node network ls\" lists them on a manager");
         }
-        SwarmMembership opened = SwarmMembership.exists(directory) ? resume() : join();
+        SwarmMembership opened = directory.isPresent() && SwarmMembership.exists(directory.get()) ? resume() : join();
         resources.add(opened);
         membership = opened;
         progress.advance();
@@ -85,7 +89,8 @@ final class SwarmCluster implements Cluster {
             try {
                 resumed.findManagers(resolve(managers));
             } catch (IOException e) {
-                Console.warn("using the managers that " + directory + " lists, not " + managers + ": " + OneLine.of(e));
+                Console.warn("using the managers that " + directory.orElseThrow() + " lists, not " + managers + ": "
+                        + OneLine.of(e));
             }
         }
         return resumed;
@@ -121,7 +126,22 @@ final class SwarmCluster implements Cluster {
     private SwarmMembership.Settings settings() throws IOException {
         String address = address(options.join(SwarmConfig.MANAGER_PORT));
         return new SwarmMembership.Settings(
-                name, directory, new HostPort(address, SwarmConfig.MANAGER_PORT), address, Console::info);
+                name,
+                directory.orElse(null),
+                new HostPort(address, SwarmConfig.MANAGER_PORT),
+                address,
+                this::log,
+                file.map(plan -> plan.options().links()).orElse(LinkOptions.DEFAULT));
+    }
+
+    /** A temporary node that has been removed has lost its address for good, which the user must learn at any log level. */
+    private void log(String line) {
+        SwarmMembership current = membership;
+        if (current != null && directory.isEmpty() && current.isRemoved()) {
+            Console.warn(line);
+        } else {
+            Console.info(line);
+        }
     }
 
     private static List<InetSocketAddress> resolve(List<HostPort> managers) {
@@ -197,6 +217,7 @@ final class SwarmCluster implements Cluster {
 
     @Override
     public String describe(OverlayNode node) {
-        return "node " + node.name() + " of swarm " + member().status().swarmId();
+        return (directory.isEmpty() ? "temporary node " : "node ") + node.name() + " of swarm "
+                + member().status().swarmId();
     }
 }

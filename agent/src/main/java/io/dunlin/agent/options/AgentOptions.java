@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param service the service that the endpoint is a backend of
  * @param isEncrypted whether the network must be encrypted
  * @param keyFile the cluster's gossip keys
- * @param tokenFile a swarm's join token
+ * @param tokenFile a swarm's join token. Without {@code state}, the node is temporary
  * @param state the directory for the swarm membership, or for the addresses that this node allocates
  * @param config the node's configuration file
  * @param address the underlay address or interface, with the gossip port or 0
@@ -86,18 +86,14 @@ public record AgentOptions(
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
             reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.SUBNET);
-            if (state.isEmpty()) {
+            if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }
         }
         if (tokenFile.isPresent()) {
             reject(values, Option.TOKEN_FILE, "a swarm's managers decide this", Option.KEY_FILE, Option.SUBNET);
-            if (state.isEmpty()) {
-                throw new BadInput(values.source(Option.TOKEN_FILE)
-                        + " needs a directory for this node's identity in the swarm: add state=DIRECTORY");
-            }
         }
-        if (isEncrypted && keyFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
+        if (isEncrypted && keyFile.isEmpty() && tokenFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
             throw missingKey();
         }
         if (join.size() > GossipConfig.MAX_SEEDS / 2) {
@@ -134,6 +130,7 @@ public record AgentOptions(
     public boolean mayNameHosts() {
         return config.isPresent()
                 || state.isPresent()
+                || tokenFile.isPresent()
                 || join(GossipConfig.DEFAULT_PORT).stream()
                         .anyMatch(each -> each.address().isUnresolved());
     }

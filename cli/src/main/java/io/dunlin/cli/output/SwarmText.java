@@ -12,18 +12,31 @@ import java.util.TreeMap;
 public final class SwarmText {
     private SwarmText() {}
 
-    /** Formats the nodes as a table with the column layout of {@code docker node ls}. */
+    /** Formats the nodes as a table with the column layout of {@code docker node ls}. The column NOTES is added if a node is
+     * temporary or outbound-only.
+     */
     public static List<String> nodes(NodesReply reply) {
-        var table = new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
+        boolean hasNotes = reply.nodes().stream().anyMatch(node -> !notes(node).isEmpty());
+        var table = hasNotes
+                ? new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "NOTES")
+                : new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
         for (NodesReply.Node node : reply.nodes()) {
             table.row(
                     node.id() + (node.isSelf() ? " *" : ""),
                     node.name(),
                     capitalize(node.status()),
                     capitalize(node.availability()),
-                    capitalize(node.managerStatus()));
+                    capitalize(node.managerStatus()),
+                    notes(node));
         }
         return table.lines("");
+    }
+
+    private static String notes(NodesReply.Node node) {
+        if (node.isTemporary()) {
+            return node.isOutboundOnly() ? "temporary, outbound-only" : "temporary";
+        }
+        return node.isOutboundOnly() ? "outbound-only" : "";
     }
 
     private static String capitalize(String word) {
@@ -48,6 +61,12 @@ public final class SwarmText {
                                 : " (" + node.managerStatus() + ", " + node.address() + ")"),
                 "  since " + node.since(),
                 "  labels: " + (node.labels().isEmpty() ? "none" : node.labels())));
+        if (node.isTemporary()) {
+            lines.add("  temporary: it runs no tasks, and is removed when its program ends");
+        }
+        if (node.isOutboundOnly()) {
+            lines.add("  outbound-only: it is behind NAT or a firewall, so it cannot be a manager");
+        }
         if (!node.hostname().isEmpty()) {
             lines.add("  host name: " + node.hostname());
         }

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.rpc.RpcClient;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Sends queries from a manager to node agents. Managers never connect to a node: each node long-polls one of the
@@ -102,9 +102,40 @@ record AgentQueries(
         var _ = consensus.readNow(_ -> watches.deliver(node, query));
     }
 
+    /**
+     * Passes a node's reply to the manager that issued the query, and returns whether one did. A node behind a firewall
+     * may reach only this manager.
+     */
+    boolean completeAnywhere(String node, long number, byte[] reply) {
+        if (complete(node, number, reply)) {
+            return true;
+        }
+        byte[] request = new ByteWriter()
+                .constant(RpcMethod.RELAY_REPLY)
+                .string(node)
+                .int64(number)
+                .byteArray(reply)
+                .toBytes();
+        var isAccepted = new AtomicBoolean();
+        try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (InetSocketAddress manager :
+                    book.others(consensus.identity().self().node())) {
+                others.execute(() -> {
+                    try {
+                        isAccepted.compareAndSet(
+                                false, rpc.call(manager, request, RPC_TIMEOUT).bool());
+                    } catch (IOException _) {
+                        // The manager is down or has an earlier version. The node then tries it directly.
+                    }
+                });
+            }
+        }
+        return isAccepted.get();
+    }
+
     /** Completes a pending query with a node's reply. Returns false if this manager has no such query for that node. */
-    boolean complete(String node, ByteReader in) {
-        PendingQuery open = pending.get(in.int64());
-        return open != null && open.node().equals(node) && open.reply().complete(in.byteArray());
+    boolean complete(String node, long number, byte[] reply) {
+        PendingQuery open = pending.get(number);
+        return open != null && open.node().equals(node) && open.reply().complete(reply);
     }
 }

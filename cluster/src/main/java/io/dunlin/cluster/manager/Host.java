@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.Tunnels;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -11,13 +12,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clocks, sleep function and random number generator that a swarm node uses. Tests can substitute their own.
+ * The clocks, sleep function, random number generator and tunnels that a swarm node uses. Tests can substitute their own.
  *
  * @param clock the wall clock, which may jump
  * @param nanoClock a monotonic clock, in nanoseconds
  * @param pause the sleep function
+ * @param tunnels the ways to a manager besides its own port
  */
-public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
+public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random, Tunnels tunnels) {
+    public Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
+        this(clock, nanoClock, pause, random, Tunnels.NONE);
+    }
+
+    public Host tunnels(Tunnels other) {
+        return new Host(clock, nanoClock, pause, random, other);
+    }
+
     /** Blocks the calling thread for a duration. */
     @FunctionalInterface
     public interface Sleeper {

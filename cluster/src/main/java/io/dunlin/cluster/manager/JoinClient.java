@@ -7,8 +7,11 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,8 +39,47 @@ public final class JoinClient {
     public static Member join(JoinToken token, InetSocketAddress manager, String name, KeyPair keys, Clock clock)
             throws IOException {
         try (Link link = Link.connect(manager, Tls.of(token, clock), RPC_TIMEOUT)) {
+            return request(link, RpcMethod.JOIN, token, name, keys);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot join the swarm", e);
+        }
+    }
+
+    /** Joins through any member. A node that would become a manager must first pass the {@link DialBack} check. */
+    static Member join(
+            JoinToken token, InetSocketAddress member, Membership.Setup setup, String advertise, KeyPair keys)
+            throws IOException {
+        try (Link link = connect(token, member, setup.host())) {
+            DialBack.check(link, token, setup.listen(), advertise, setup.host().random());
+            return request(link, RpcMethod.JOIN, token, setup.name(), keys);
+        }
+    }
+
+    /** Joins through any member as a temporary node. */
+    static Member joinTemporarily(JoinToken token, InetSocketAddress member, String name, KeyPair keys, Host host)
+            throws IOException {
+        try (Link link = connect(token, member, host)) {
+            return request(link, RpcMethod.JOIN_TEMPORARY, token, name, keys);
+        } catch (RejectedException e) {
+            throw e.isUnknownRequest()
+                    ? new RejectedException("this swarm does not support temporary nodes yet: upgrade its managers")
+                    : e;
+        }
+    }
+
+    private static Link connect(JoinToken token, InetSocketAddress member, Host host) throws IOException {
+        try {
+            return new Connector(host.tunnels()).connect(member, Tls.of(token, host.clock()), RPC_TIMEOUT);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot join the swarm", e);
+        }
+    }
+
+    private static Member request(Link link, RpcMethod method, JoinToken token, String name, KeyPair keys)
+            throws IOException {
+        try {
             byte[] request = new ByteWriter()
-                    .constant(RpcMethod.JOIN)
+                    .constant(method)
                     .string(token.format())
                     .byteArray(Keys.signingRequest(keys))
                     .string(name)
@@ -52,7 +94,13 @@ public final class JoinClient {
     /** Renews a node's certificate for the same key, even if the current one has expired. */
     public static Member renew(Credentials own, InetSocketAddress manager, SecureRandom random, Clock clock)
             throws IOException {
-        try (Link link = Link.connect(manager, Tls.of(own, clock), RPC_TIMEOUT)) {
+        return renew(own, new Connector(Tunnels.NONE), manager, random, clock);
+    }
+
+    static Member renew(
+            Credentials own, Connector connector, InetSocketAddress manager, SecureRandom random, Clock clock)
+            throws IOException {
+        try (Link link = connector.connect(manager, Tls.of(own, clock), RPC_TIMEOUT)) {
             KeyPair keys = own.keys();
             byte[] request = new ByteWriter()
                     .constant(RpcMethod.RENEW)

@@ -139,7 +139,8 @@ public final class Manager implements ClusterStore, Closeable {
                 setup.book(),
                 host.clock());
         try {
-            this.server = RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(components));
+            this.server =
+                    RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(components), host.tunnels());
         } catch (IOException e) {
             consensus.stop();
             peers.close();

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -33,12 +34,16 @@ public final class Membership implements ClusterMember, Closeable {
     /** How long a leaving manager waits for the others to remove it from Raft. */
     private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(10);
 
+    /** How long the exit of a temporary node waits for a manager. */
+    private static final Duration DEPARTURE_TIMEOUT = Duration.ofSeconds(3);
+
     private final Setup setup;
     private final AddressBook book;
     private final Listeners listeners;
     private final Worker worker;
     private final RoleReconciler roles;
     private final Thread reconciler;
+    private final AtomicBoolean hasDeparted = new AtomicBoolean();
     private volatile String advertise;
     private volatile String problem = "";
 
@@ -82,7 +87,9 @@ public final class Membership implements ClusterMember, Closeable {
 
     /** Starts the thread that applies promotions and demotions of this node. */
     Membership start() {
-        reconciler.start();
+        if (!isTemporary()) {
+            reconciler.start();
+        }
         return this;
     }
 
@@ -140,6 +147,10 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public String problem() {
+        if (isTemporary() && isRemoved()) {
+            return "this temporary node was removed from the swarm, by \"node rm\" or after it had lost contact:"
+                    + " start the program again";
+        }
         String managerSetup = managerProblem();
         return managerSetup.isEmpty() ? worker.problem() : managerSetup;
     }
@@ -205,6 +216,11 @@ public final class Membership implements ClusterMember, Closeable {
         return worker.network(name);
     }
 
+    /** Asks a manager for the names of the attachable networks. */
+    public List<String> attachableNetworks() throws IOException {
+        return worker.attachableNetworks();
+    }
+
     @Override
     public byte[] secret(String name) throws IOException {
         return worker.secret(name);
@@ -216,6 +232,26 @@ public final class Membership implements ClusterMember, Closeable {
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
         worker.findManagers(addresses);
+    }
+
+    /** Returns whether this node exists only as long as its process. */
+    public boolean isTemporary() {
+        return worker.isTemporary();
+    }
+
+    /** Returns the addresses besides the managers' own at which this node can reach the swarm. They are unresolved. */
+    public List<InetSocketAddress> entryPoints() {
+        return worker.addresses().entryPoints();
+    }
+
+    /** Remembers the addresses of members that this node has reached, and that can connect it to a manager. */
+    public void addEntryPoints(Collection<InetSocketAddress> addresses) {
+        worker.addresses().addLearned(addresses);
+    }
+
+    /** Closes the connections to the managers, which a change of address may have broken silently. Later RPCs reconnect. */
+    public void resetConnections() throws IOException {
+        worker.resetConnections();
     }
 
     /** Announces the host's new address. */
@@ -271,6 +307,10 @@ public final class Membership implements ClusterMember, Closeable {
      * @throws RejectedException if this node is a manager and {@code isForced} is false
      */
     public void leave(boolean isForced) throws IOException {
+        if (isTemporary()) {
+            depart();
+            return;
+        }
         Optional<Manager> local = manager();
         if (local.isPresent() && !isForced && !isRemoved()) {
             throw new RejectedException("this node is a manager: demote it first, or leave with --force"
@@ -295,6 +335,32 @@ public final class Membership implements ClusterMember, Closeable {
         close();
         ManagerDirectory.remove(setup.directory().resolve(MANAGER));
         ManagerDirectory.remove(setup.directory().resolve(WORKER));
+    }
+
+    /** Removes a temporary node from the swarm. If no manager responds at once, the leader removes it later. */
+    private void depart() throws IOException {
+        if (hasDeparted.getAndSet(true)) {
+            return;
+        }
+        Thread request = Thread.ofVirtual().name("dunlin-departure").start(() -> {
+            try {
+                var _ = worker.change(new Command.RemoveTemporaryNode(node()));
+            } catch (IOException e) {
+                problem = "cannot notify a manager that this node is leaving: " + e.getMessage();
+            }
+        });
+        boolean isInterrupted = Thread.interrupted(); // A program that is interrupted should still depart.
+        try {
+            var _ = request.join(DEPARTURE_TIMEOUT);
+        } catch (InterruptedException _) {
+            isInterrupted = true;
+        } finally {
+            request.interrupt();
+            close();
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Creates a {@link Membership}: by initializing, joining or restoring a swarm, or by resuming after a restart. */
 public final class Memberships {
@@ -82,7 +83,7 @@ public final class Memberships {
     /**
      * Joins a swarm.
      *
-     * @param managers the addresses of managers, of which one must respond
+     * @param managers the addresses of managers or other members, of which one must respond
      * @throws RejectedException if the token is invalid
      * @throws io.dunlin.cluster.identity.UntrustedPeerException if the peer does not belong to the token's swarm
      */
@@ -106,15 +107,36 @@ public final class Memberships {
             KeyPair keys)
             throws IOException {
         requireWritable(setup.directory());
-        Member member = requestAdmission(setup, token, managers, keys);
+        Admitted admitted = requestAdmission(managers, each -> JoinClient.join(token, each, setup, advertise, keys));
         try {
-            return start(setup, advertise, member);
+            return start(
+                    setup,
+                    advertise,
+                    admitted,
+                    new WorkerFiles(setup.directory().resolve(Membership.WORKER), setup.host()));
         } catch (IOException e) {
             throw new JoinAbortedException(
                     e.getMessage()
                             + " (a manager has already admitted this node, so \"overlay-node node ls\" lists it)",
                     e);
         }
+    }
+
+    /**
+     * Joins a swarm as a temporary node, which uses neither the directory nor the listen address of its setup.
+     *
+     * @see #join(Membership.Setup, String, JoinToken, Collection, KeyPair)
+     */
+    public static Membership joinTemporarily(
+            Membership.Setup setup,
+            String advertise,
+            JoinToken token,
+            Collection<InetSocketAddress> managers,
+            KeyPair keys)
+            throws IOException {
+        Admitted admitted = requestAdmission(
+                managers, each -> JoinClient.joinTemporarily(token, each, setup.name(), keys, setup.host()));
+        return start(setup, advertise, admitted, WorkerFiles.inMemory(setup.host()));
     }
 
     /** Generates the key pair that identifies a joining node. */
@@ -145,10 +167,14 @@ public final class Memberships {
         }
     }
 
-    private static Membership start(Membership.Setup setup, String advertise, Member member) throws IOException {
+    private static Membership start(Membership.Setup setup, String advertise, Admitted admitted, WorkerFiles files)
+            throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), member);
+        Member member = admitted.member();
+        member.addManagersTo(book);
+        Worker worker = Worker.start(
+                Membership.workerSetup(setup, book, listeners), files, member.credentials(), admitted.addresses());
         try {
             Manager manager =
                     member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;
@@ -159,15 +185,18 @@ public final class Memberships {
         }
     }
 
-    private static Member requestAdmission(
-            Membership.Setup setup, JoinToken token, Collection<InetSocketAddress> managers, KeyPair keys)
+    /** A new member, and the addresses that it was given, starting with the one that has admitted it. */
+    private record Admitted(Member member, List<InetSocketAddress> addresses) {}
+
+    private static Admitted requestAdmission(Collection<InetSocketAddress> managers, ManagerSelector.Call<Member> join)
             throws IOException {
         IOException last = new IOException("no manager address was given");
         for (InetSocketAddress each : managers) {
             try {
-                return JoinClient.join(
-                        token, each, setup.name(), keys, setup.host().clock());
-            } catch (RejectedException e) {
+                return new Admitted(
+                        join.to(each),
+                        Stream.concat(Stream.of(each), managers.stream()).toList());
+            } catch (RejectedException | JoinAbortedException e) {
                 throw e;
             } catch (IOException e) {
                 // Retrying with the next manager is safe: the key pair is the same, so the node gets the same ID even

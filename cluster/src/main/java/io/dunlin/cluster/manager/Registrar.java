@@ -32,6 +32,9 @@ final class Registrar {
     /** The maximum length of a node name, the same as for a host name (RFC 1035 section 2.3.4). */
     private static final int MAX_NAME_LENGTH = 253;
 
+    /** The longest validity of a temporary node's certificate, because its departure is not remembered for good. */
+    private static final Duration TEMPORARY_VALIDITY = Duration.ofDays(1);
+
     private final RootCaStore roots;
     private final Consensus consensus;
     private final ClusterStore store;
@@ -57,8 +60,10 @@ final class Registrar {
     /**
      * Admits a node that presents a join token. Joining is idempotent, because the node ID is derived from the node's
      * public key.
+     *
+     * @param isTemporary whether to add a temporary node, which is a worker whatever its token
      */
-    Admission join(ByteReader in) throws IOException {
+    Admission join(ByteReader in, boolean isTemporary) throws IOException {
         String token = in.string();
         byte[] request = in.byteArray();
         String name = in.string();
@@ -78,7 +83,7 @@ final class Registrar {
             String unique = store.read(state -> state.nodeNames().nameFor(node, name));
             NodeEntry entry =
                     NodeEntry.of(node, unique, role, level, host.clock().millis());
-            Outcome outcome = store.change(new Command.AddNode(entry, ""));
+            Outcome outcome = isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(text);
             }
@@ -91,6 +96,23 @@ final class Registrar {
                         "node " + node + " is a manager of this swarm: it cannot join with a worker token");
             }
             return admit(joined, request);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private Outcome addTemporary(NodeEntry entry) throws IOException {
+        var command = new Command.AddTemporaryNode(entry);
+        if (store.raiseLevel(command.minLevel()) instanceof Outcome.Rejected(var _, var reason)) {
+            throw new RejectedException("this swarm does not support temporary nodes yet: " + reason);
+        }
+        return store.change(command);
+    }
+
+    /** Returns the role that a join token grants. */
+    Role roleOf(String token) throws IOException {
+        try {
+            return role(token);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -179,6 +201,12 @@ final class Registrar {
         return find(id).orElseThrow(() -> new RejectedException("node " + id + " is no part of this swarm"));
     }
 
+    private Duration validity(NodeEntry node) throws IOException {
+        Duration usual = roots.certificateValidity();
+        boolean isTemporary = store.read(state -> state.temporaryNodes().contains(node.id()));
+        return isTemporary && usual.compareTo(TEMPORARY_VALIDITY) > 0 ? TEMPORARY_VALIDITY : usual;
+    }
+
     private Admission admit(NodeEntry node, byte[] request) throws IOException, GeneralSecurityException {
         String swarmId = store.read(ClusterState::swarm);
         List<String> trusted = store.read(ClusterState::roots);
@@ -187,7 +215,7 @@ final class Registrar {
                         request,
                         new Subject(swarmId, node.id(), node.role()),
                         host.clock().instant(),
-                        roots.certificateValidity(),
+                        validity(node),
                         host.random())
                 .getEncoded();
         Peer founder = consensus.identity().founder();

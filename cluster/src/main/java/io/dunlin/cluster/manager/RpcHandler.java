@@ -8,6 +8,7 @@ import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.RpcServer;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
@@ -18,6 +19,7 @@ import java.io.InterruptedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -97,7 +99,9 @@ final class RpcHandler implements RpcServer.Handler {
 
     private byte[] serve(RpcMethod call, Optional<X509Certificate> presented, ByteReader in) throws IOException {
         return switch (call) {
-            case JOIN -> components.registrar.join(in).toBytes();
+            case JOIN -> components.registrar.join(in, false).toBytes();
+            case JOIN_TEMPORARY -> components.registrar.join(in, true).toBytes();
+            case DIAL_BACK -> DialBack.serve(components.registrar.roleOf(in.string()), in);
             case RENEW ->
                 components
                         .registrar
@@ -118,6 +122,10 @@ final class RpcHandler implements RpcServer.Handler {
                 yield assignments;
             }
             case FIND -> find(in.string());
+            case LIST_ATTACHABLE ->
+                new ByteWriter()
+                        .list(components.store.read(RpcHandler::attachableNetworks), ByteWriter::string)
+                        .toBytes();
             case NEED ->
                 new ByteWriter()
                         .bool(isNeeded(new Peer(node(presented), in.int32())))
@@ -145,7 +153,11 @@ final class RpcHandler implements RpcServer.Handler {
             }
             case RETURN ->
                 new ByteWriter()
-                        .bool(components.queries.complete(node(presented), in))
+                        .bool(components.queries.completeAnywhere(node(presented), in.int64(), in.byteArray()))
+                        .toBytes();
+            case RELAY_REPLY ->
+                new ByteWriter()
+                        .bool(components.queries.complete(in.string(), in.int64(), in.byteArray()))
                         .toBytes();
             case SECRET -> secret(node(presented), in.int64(), in.string());
             case ROOT_KEY ->
@@ -221,6 +233,14 @@ final class RpcHandler implements RpcServer.Handler {
         return new ByteWriter()
                 .byteArray(components.secrets.decryptForNode(node, name))
                 .toBytes();
+    }
+
+    private static List<String> attachableNetworks(ClusterState state) {
+        return state.networks().stream()
+                .filter(NetworkEntry::isAttachable)
+                .map(NetworkEntry::name)
+                .sorted()
+                .toList();
     }
 
     private byte[] find(String network) throws IOException {

@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -12,13 +13,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -26,32 +21,31 @@ import javax.net.ssl.SSLContext;
 final class Session implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
-    private final Supplier<List<List<InetSocketAddress>>> managers;
     private final Host host;
     private final Duration commitTimeout;
     private final RequestSequence requests;
     private final RpcClient rpc;
-    private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
+    private final ManagerSelector selector;
 
     /**
      * Creates a session for one node.
      *
      * @param tls supplies the TLS context for each new connection, so that renewed certificates take effect
-     * @param managers supplies the current manager addresses, grouped into priority tiers. A tier is tried only after
-     *     all higher tiers have failed.
+     * @param managers supplies the current addresses
      * @param commitTimeout how long to wait for a command to be committed
      */
     Session(
             String node,
             Supplier<SSLContext> tls,
-            Supplier<List<List<InetSocketAddress>>> managers,
+            Supplier<ManagerSelector.Addresses> managers,
+            Connector connector,
             Host host,
             Duration commitTimeout) {
-        this.managers = managers;
         this.host = host;
         this.commitTimeout = commitTimeout;
         this.requests = new RequestSequence(node, host.clock());
-        this.rpc = new RpcClient(tls, host.nanoClock());
+        this.rpc = new RpcClient(tls, host.nanoClock(), connector);
+        this.selector = new ManagerSelector(managers, rpc::ping, host);
     }
 
     /**
@@ -92,53 +86,17 @@ final class Session implements Closeable {
 
     /** Tries each manager at most once, until one responds. */
     ByteReader callOnce(byte[] payload, Duration timeout) throws IOException {
-        var reasons = new TreeSet<String>();
-        for (InetSocketAddress manager : candidates()) {
-            try {
-                ByteReader response = rpc.call(manager, payload, timeout);
-                failing.remove(manager);
-                return response;
-            } catch (RejectedException e) {
-                throw e;
-            } catch (IOException e) {
-                if (Thread.currentThread().isInterrupted()) {
-                    throw e; // The node is closing, so no other manager is tried.
-                }
-                failing.add(manager);
-                reasons.add(reason(manager, e));
-            }
-        }
-        throw new IOException(
-                reasons.isEmpty()
-                        ? "no manager address is known: provide one with \"overlay-node swarm join MANAGER\""
-                        : "no manager responds: " + String.join(", ", reasons));
+        return selector.call(manager -> rpc.call(manager, payload, timeout));
     }
 
-    private static String reason(InetSocketAddress manager, IOException failure) {
-        String address = manager.getHostString() + ":" + manager.getPort();
-        String text = failure.getMessage();
-        if (text == null) { // The manager closed the connection.
-            return address + " has no leader, or its replica is out of date";
-        }
-        return text.contains(address) ? text : address + " (" + text + ")";
-    }
-
-    /**
-     * Returns the manager addresses in failover order. Each priority tier is shuffled to balance workers across
-     * managers. Managers whose last RPC failed come last in their tier, because trying an unreachable address incurs a
-     * connect timeout.
-     */
+    /** Returns the addresses in failover order. */
     List<InetSocketAddress> candidates() {
-        Set<InetSocketAddress> last = Set.copyOf(failing);
-        List<InetSocketAddress> all = new ArrayList<>();
-        for (List<InetSocketAddress> tier : managers.get()) {
-            List<InetSocketAddress> ordered = new ArrayList<>(tier);
-            Collections.shuffle(ordered, host.random());
-            ordered.sort(Comparator.comparing(last::contains));
-            all.addAll(ordered);
-        }
-        failing.retainAll(all);
-        return all;
+        return selector.candidates();
+    }
+
+    /** Prefers an address at which a manager has just responded. */
+    void prefer(InetSocketAddress address) {
+        selector.onResponse(address);
     }
 
     /** Sends a query reply to each manager in turn, until the manager that issued the query accepts it. */

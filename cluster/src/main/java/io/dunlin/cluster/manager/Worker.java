@@ -8,6 +8,7 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -38,7 +39,6 @@ import java.util.stream.Stream;
  */
 public final class Worker implements Closeable {
     private static final String ASSIGNMENTS = "news";
-    private static final String MANAGERS = "managers";
     private static final String LEVEL = "level";
     private static final byte[] NEWEST_LEVEL =
             new ByteWriter().int32(ClusterState.NEWEST_LEVEL).toBytes();
@@ -57,6 +57,8 @@ public final class Worker implements Closeable {
     private final WorkerFiles files;
     private final WorkerCredentials credentials;
     private final ManagerContact contact;
+    private final KnownAddresses addresses;
+    private final Connector connector;
 
     /** A random number that lets managers distinguish this process from a clone running with a copy of its files. */
     private final long incarnation;
@@ -81,14 +83,27 @@ public final class Worker implements Closeable {
     public record Setup(
             Path directory, AddressBook book, Host host, Duration commitTimeout, Consumer<Assignments> listener) {}
 
-    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<Assignments> assignments) {
+    private Worker(
+            Setup setup,
+            WorkerFiles files,
+            KnownAddresses addresses,
+            WorkerCredentials credentials,
+            Optional<Assignments> assignments) {
+        this.addresses = addresses;
+        this.connector = new Connector(setup.host().tunnels());
         this.setup = setup;
         this.files = files;
         this.credentials = credentials;
         this.contact = new ManagerContact(setup.host());
         this.incarnation = setup.host().random().nextLong();
         this.assignments = assignments;
-        this.session = new Session(node(), credentials::tls, this::managers, setup.host(), setup.commitTimeout());
+        this.session = new Session(
+                node(),
+                credentials::tls,
+                () -> addresses.grouped(view()),
+                connector,
+                setup.host(),
+                setup.commitTimeout());
         this.poller = Thread.ofVirtual().name("dunlin-follower").unstarted(this::pollLoop);
     }
 
@@ -100,12 +115,24 @@ public final class Worker implements Closeable {
 
     /** Starts a new worker with existing credentials. */
     static Worker start(Setup setup, Credentials own) throws IOException {
-        var files = new WorkerFiles(setup.directory(), setup.host());
+        return start(setup, new WorkerFiles(setup.directory(), setup.host()), own, List.of());
+    }
+
+    /**
+     * Starts a new worker.
+     *
+     * @param given the addresses that the user has given, of which the first one has admitted the node
+     */
+    static Worker start(Setup setup, WorkerFiles files, Credentials own, List<InetSocketAddress> given)
+            throws IOException {
         // The credentials file is written last, because its presence marks the directory as belonging to a swarm
         // member.
         files.write(LEVEL, NEWEST_LEVEL); // The managers already know this state format level from the join request.
-        files.write(MANAGERS, setup.book().toBytes());
-        var worker = new Worker(setup, files, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
+        KnownAddresses addresses = KnownAddresses.create(setup.book(), files);
+        addresses.addGiven(given);
+        var worker = new Worker(
+                setup, files, addresses, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
+        given.stream().findFirst().ifPresent(worker.session::prefer);
         worker.poller.start();
         return worker;
     }
@@ -125,15 +152,7 @@ public final class Worker implements Closeable {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
         Optional<Assignments> stored = files.read(ASSIGNMENTS).flatMap(Worker::readAssignments);
-        files.read(MANAGERS).ifPresent(bytes -> {
-            try {
-                setup.book().merge(new ByteReader(bytes));
-            } catch (MalformedBytesException e) {
-                // The file is corrupt or from another version. If no manager address is known as a result, problem()
-                // reports the error with recovery instructions.
-            }
-        });
-        var worker = new Worker(setup, files, credentials, stored);
+        var worker = new Worker(setup, files, KnownAddresses.load(setup.book(), files), credentials, stored);
         stored.ifPresent(setup.listener());
         worker.poller.start();
         return worker;
@@ -156,14 +175,16 @@ public final class Worker implements Closeable {
      * @throws RejectedException if the managers have removed this node, or do not know it
      * @throws IOException if no manager responds
      */
-    public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
+    public void findManagers(Collection<InetSocketAddress> given) throws IOException {
         IOException failure = new IOException("no manager address was given");
         boolean isFound = false;
-        for (InetSocketAddress address : addresses) {
-            try (Link link = Link.connect(address, credentials.tls(), CONNECT_TIMEOUT)) {
+        for (InetSocketAddress address : given) {
+            try (Link link = connector.connect(address, credentials.tls(), CONNECT_TIMEOUT)) {
                 String manager = Subject.of(link.certificate().orElseThrow()).node();
-                if (!manager.equals(node())) {
-                    setup.book().correct(manager, address.getHostString(), address.getPort());
+                if (link.isTunneled()) {
+                    addresses.addGiven(List.of(address));
+                } else if (!manager.equals(node())) {
+                    addresses.correct(manager, address);
                 }
                 isFound = true;
                 // Skip the test request if the certificate is due for renewal: an expired certificate would be
@@ -180,29 +201,21 @@ public final class Worker implements Closeable {
         if (!isFound) {
             throw failure;
         }
-        storeManagers();
         session.resetConnections(); // A call to an old address may still be waiting for its timeout.
-    }
-
-    /**
-     * Returns the known manager addresses in two priority tiers: first the current managers, then former managers and
-     * nodes that may have been promoted since.
-     */
-    private List<List<InetSocketAddress>> managers() {
-        List<InetSocketAddress> current = view().stream()
-                .flatMap(view -> view.managers().stream())
-                .flatMap(id -> setup.book().find(id).stream())
-                .toList();
-        return List.of(
-                current,
-                setup.book().all().stream()
-                        .filter(each -> !current.contains(each))
-                        .toList());
     }
 
     /** Closes the connections to the managers after this host's address has changed. Later RPCs reconnect. */
     void resetConnections() throws IOException {
         session.resetConnections();
+    }
+
+    KnownAddresses addresses() {
+        return addresses;
+    }
+
+    /** Returns whether this is a temporary node, which has no files. */
+    boolean isTemporary() {
+        return files.isInMemory();
     }
 
     /** Returns whether the swarm has removed this node, which is permanent. */
@@ -262,6 +275,11 @@ public final class Worker implements Closeable {
         return NetworkEntry.read(session.call(request, setup.commitTimeout()));
     }
 
+    List<String> attachableNetworks() throws IOException {
+        byte[] request = new ByteWriter().constant(RpcMethod.LIST_ATTACHABLE).toBytes();
+        return session.call(request, setup.commitTimeout()).list(ByteReader::string);
+    }
+
     /** Fetches the content of a secret that a task on this node uses. */
     byte[] secret(String name) throws IOException {
         long since = assignments().map(Assignments::index).orElse(0L);
@@ -285,7 +303,7 @@ public final class Worker implements Closeable {
      */
     public Member renew() throws IOException {
         Credentials before = credentials.current();
-        Member renewed = credentials.renew(session.candidates());
+        Member renewed = credentials.renew(connector, session.candidates());
         if (before.isFromOldRoot()
                 || !before.roots().equals(credentials.current().roots())) {
             // Reconnect, because a root CA rotation does not complete until the managers have seen the new certificate.
@@ -366,8 +384,7 @@ public final class Worker implements Closeable {
         byte[] known = assignments.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
         ByteReader answer = session.callOnce(watch(known), POLL_TIMEOUT);
         byte[] update = answer.byteArray();
-        setup.book().merge(answer);
-        storeManagers();
+        addresses.merge(answer);
         if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
             answer.list(ByteReader::byteArray).forEach(queries::accept);
         }
@@ -416,10 +433,6 @@ public final class Worker implements Closeable {
                 && change(new Command.SetLevel(node(), ClusterState.NEWEST_LEVEL)) instanceof Outcome.Done) {
             files.writeEventually(LEVEL, NEWEST_LEVEL);
         }
-    }
-
-    private void storeManagers() {
-        files.writeEventually(MANAGERS, setup.book().toBytes());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.manager.JoinClient.Member;
+import io.dunlin.cluster.rpc.Connector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -89,12 +90,12 @@ final class WorkerCredentials {
     }
 
     /** Renews the certificate, trying the given managers in order until one succeeds. */
-    synchronized Member renew(List<InetSocketAddress> managers) throws IOException {
+    synchronized Member renew(Connector connector, List<InetSocketAddress> managers) throws IOException {
         IOException last = new IOException("no manager address is known");
         for (InetSocketAddress manager : managers) {
             Member member;
             try {
-                member = JoinClient.renew(own, manager, host.random(), host.clock());
+                member = JoinClient.renew(own, connector, manager, host.random(), host.clock());
             } catch (IOException e) {
                 last = e;
                 continue;

@@ -23,7 +23,10 @@ final class WorkerFiles implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final Path directory;
-    private final DiskFiles files;
+
+    /** The files on disk, or null if they exist only in memory. */
+    private final @Nullable DiskFiles files;
+
     private final Host host;
 
     // Guarded by this.
@@ -35,9 +38,22 @@ final class WorkerFiles implements Closeable {
     private volatile String problem = "";
 
     WorkerFiles(Path directory, Host host) throws IOException {
+        this(directory, new DiskFiles(directory), host);
+    }
+
+    private WorkerFiles(Path directory, @Nullable DiskFiles files, Host host) {
         this.directory = directory;
-        this.files = new DiskFiles(directory);
+        this.files = files;
         this.host = host;
+    }
+
+    /** Returns the files of a temporary node, which never touch a disk. */
+    static WorkerFiles inMemory(Host host) {
+        return new WorkerFiles(Path.of(""), null, host);
+    }
+
+    boolean isInMemory() {
+        return files == null;
     }
 
     Path path(String name) {
@@ -47,8 +63,8 @@ final class WorkerFiles implements Closeable {
     /** Returns the latest content of a file, including a pending write that has not reached the disk yet. */
     synchronized Optional<byte[]> read(String name) throws IOException {
         byte[] known = pending.getOrDefault(name, stored.get(name));
-        if (known != null) {
-            return Optional.of(known);
+        if (known != null || files == null) {
+            return Optional.ofNullable(known);
         }
         Optional<byte[]> content = files.read(name);
         content.ifPresent(bytes -> stored.put(name, bytes));
@@ -59,7 +75,9 @@ final class WorkerFiles implements Closeable {
     synchronized void write(String name, byte[] content) throws IOException {
         if (!Arrays.equals(content, stored.get(name))) {
             try {
-                files.replace(name, content);
+                if (files != null) {
+                    files.replace(name, content);
+                }
             } catch (IOException e) {
                 throw new IOException("cannot write " + path(name) + ": " + e.getMessage(), e);
             }
@@ -82,7 +100,7 @@ final class WorkerFiles implements Closeable {
      */
     synchronized void discardIfOutdated(String name, Predicate<byte[]> isUnsafe) {
         byte[] outdated = stored.get(name);
-        if (outdated != null && pending.containsKey(name) && isUnsafe.test(outdated)) {
+        if (files != null && outdated != null && pending.containsKey(name) && isUnsafe.test(outdated)) {
             try {
                 files.remove(name);
                 stored.remove(name);
@@ -133,6 +151,8 @@ final class WorkerFiles implements Closeable {
         if (retrier != null) {
             retrier.interrupt();
         }
-        files.close();
+        if (files != null) {
+            files.close();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.identity.UntrustedPeerException;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -34,7 +35,10 @@ public final class Link implements Closeable {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    private Link(String peer, Socket plain, SSLSocket socket) throws IOException {
+    private final boolean isTunneled;
+
+    private Link(String peer, Socket plain, SSLSocket socket, boolean isTunneled) throws IOException {
+        this.isTunneled = isTunneled;
         this.peer = peer;
         this.plain = plain;
         this.socket = socket;
@@ -50,16 +54,29 @@ public final class Link implements Closeable {
      * @throws IOException if the manager is unreachable; the message includes its address
      */
     public static Link connect(InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
+        return connect(new Socket(), to, tls, timeout);
+    }
+
+    /** Connects with an unconnected socket, which another thread may close to abort the attempt. */
+    static Link connect(Socket plain, InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
+        return open(plain, to, tls, timeout, false);
+    }
+
+    /** Authenticates the manager at the other end of a {@linkplain Tunnels tunnel}. */
+    static Link inside(Socket tunnel, InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
+        return open(tunnel, to, tls, timeout, true);
+    }
+
+    private static Link open(Socket plain, InetSocketAddress to, SSLContext tls, Duration timeout, boolean isTunneled)
+            throws IOException {
         String peer = to.getHostString() + ":" + to.getPort();
-        var plain = new Socket();
         try {
-            plain.connect(to, (int) timeout.toMillis());
-            return handshake(
-                    peer,
-                    plain,
-                    (SSLSocket) tls.getSocketFactory().createSocket(plain, to.getHostString(), to.getPort(), true),
-                    true,
-                    timeout);
+            if (!isTunneled) {
+                plain.connect(to, (int) timeout.toMillis());
+            }
+            var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, to.getHostString(), to.getPort(), true);
+            handshake(plain, socket, true, timeout);
+            return new Link(peer, plain, socket, isTunneled);
         } catch (IOException e) {
             plain.close();
             throw untrusted(e)
@@ -76,20 +93,26 @@ public final class Link implements Closeable {
         return Optional.empty();
     }
 
-    /** Performs the server side of the TLS handshake on an accepted connection. */
-    static Link accept(Socket plain, SSLContext tls, Duration timeout) throws IOException {
-        var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true);
-        return handshake(plain.getRemoteSocketAddress().toString(), plain, socket, false, timeout);
+    /** Performs the server side of the TLS handshake on an accepted connection, whose first byte has been read. */
+    static Link accept(Socket plain, int firstByte, SSLContext tls, Duration timeout) throws IOException {
+        var consumed = new ByteArrayInputStream(new byte[] {(byte) firstByte});
+        var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, consumed, true);
+        handshake(plain, socket, false, timeout);
+        return new Link(String.valueOf(plain.getRemoteSocketAddress()), plain, socket, false);
     }
 
-    private static Link handshake(String peer, Socket plain, SSLSocket socket, boolean isClient, Duration timeout)
+    private static void handshake(Socket plain, SSLSocket socket, boolean isClient, Duration timeout)
             throws IOException {
         plain.setTcpNoDelay(true);
         plain.setSoTimeout((int) timeout.toMillis());
         socket.setUseClientMode(isClient);
         socket.setSSLParameters(Tls.parameters());
         socket.startHandshake();
-        return new Link(peer, plain, socket);
+    }
+
+    /** Returns whether the connection runs inside a tunnel, so that its address need not be that of the manager. */
+    public boolean isTunneled() {
+        return isTunneled;
     }
 
     /** Returns the peer's certificate; empty if it presented none. */

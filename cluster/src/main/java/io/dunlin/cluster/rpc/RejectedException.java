@@ -26,6 +26,11 @@ public final class RejectedException extends IOException {
         return String.valueOf(getMessage()).endsWith(REMOVED);
     }
 
+    /** Returns whether the manager's version does not know the request. This matches the words that all versions send. */
+    public boolean isUnknownRequest() {
+        return String.valueOf(getMessage()).contains("upgrade it");
+    }
+
     /**
      * Returns whether a lookup was rejected because the swarm has no such network. A rejection has no code, so this
      * matches the words that all versions send.

@@ -30,8 +30,10 @@ public final class RpcClient implements Closeable {
 
     private final Supplier<SSLContext> tls;
     private final LongSupplier nanoClock;
+    private final Connector connector;
     private final Map<InetSocketAddress, Queue<Idle>> idle = new ConcurrentHashMap<>();
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
 
     /**
      * A pooled connection.
@@ -47,6 +49,12 @@ public final class RpcClient implements Closeable {
      * @param nanoClock a monotonic clock, in nanoseconds
      */
     public RpcClient(Supplier<SSLContext> tls, LongSupplier nanoClock) {
+        this(tls, nanoClock, new Connector(Tunnels.NONE));
+    }
+
+    /** Creates a client whose calls may be served by a manager other than the one at the given address. */
+    public RpcClient(Supplier<SSLContext> tls, LongSupplier nanoClock, Connector connector) {
+        this.connector = connector;
         this.tls = tls;
         this.nanoClock = nanoClock;
     }
@@ -78,14 +86,22 @@ public final class RpcClient implements Closeable {
         }
     }
 
+    /** Checks that a manager responds at an address, and keeps the connection for the next call. */
+    public ByteReader ping(InetSocketAddress to) throws IOException {
+        return call(to, PING, CONNECT_TIMEOUT);
+    }
+
     private Link link(InetSocketAddress to, Queue<Idle> pool) throws IOException {
         for (Idle each = pool.poll(); each != null; each = pool.poll()) {
             if (nanoClock.getAsLong() - each.since < MAX_IDLE_WITHOUT_PING.toNanos() || isAlive(each.link)) {
                 return each.link;
             }
         }
-        Link link = Link.connect(to, tls.get(), CONNECT_TIMEOUT);
+        Link link = connector.connect(to, tls.get(), CONNECT_TIMEOUT);
         open.add(link);
+        if (isClosed) {
+            close(link);
+        }
         return link;
     }
 
@@ -114,6 +130,7 @@ public final class RpcClient implements Closeable {
 
     @Override
     public void close() throws IOException {
+        isClosed = true;
         reset();
     }
 }

@@ -32,7 +32,15 @@ public enum RpcMethod {
     /** Fetches the value of a secret used by one of the calling node's tasks. */
     SECRET(Access.NODE),
     /** Fetches the new root CA's private key during a CA rotation. */
-    ROOT_KEY(Access.MANAGER);
+    ROOT_KEY(Access.MANAGER),
+    /** Like {@link #JOIN}, for a temporary node. */
+    JOIN_TEMPORARY(Access.ANYONE),
+    /** Checks that a node with a manager's join token can be dialed, before it joins. */
+    DIAL_BACK(Access.ANYONE),
+    /** Passes a node's reply on to the manager that issued the query, which the node may be unable to reach. */
+    RELAY_REPLY(Access.MANAGER),
+    /** Lists the names of the attachable networks. */
+    LIST_ATTACHABLE(Access.NODE);
 
     private final Access access;
 

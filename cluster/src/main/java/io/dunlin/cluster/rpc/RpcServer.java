@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -39,13 +41,18 @@ public final class RpcServer implements Closeable {
      */
     static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
+    /** The content type of a TLS handshake record, with which every RPC connection starts. */
+    private static final int TLS_HANDSHAKE = 0x16;
+
     private final ServerSocket server;
     private final Supplier<SSLContext> tls;
     private final Supplier<Handler> handlers;
+    private final Tunnels tunnels;
     private final Deque<Socket> unauthenticated = new ArrayDeque<>(); // guarded by itself
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private volatile String problem = "";
 
     /** An authenticated caller, whose connections count against its node's quota. */
@@ -70,7 +77,8 @@ public final class RpcServer implements Closeable {
         byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException;
     }
 
-    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers) {
+    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
+        this.tunnels = tunnels;
         this.server = server;
         this.tls = tls;
         this.handlers = handlers;
@@ -85,7 +93,14 @@ public final class RpcServer implements Closeable {
      */
     public static RpcServer open(InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers)
             throws IOException {
-        var server = new ServerSocket();
+        return open(address, tls, handlers, Tunnels.NONE);
+    }
+
+    /** Starts a server that offers the connections of other protocols to {@code tunnels}. */
+    public static RpcServer open(
+            InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels)
+            throws IOException {
+        ServerSocket server = ServerSocketChannel.open().socket();
         try {
             server.bind(address);
         } catch (IOException e) {
@@ -93,12 +108,23 @@ public final class RpcServer implements Closeable {
             throw new IOException(
                     "cannot listen on " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage(), e);
         }
-        return serve(server, tls, handlers);
+        return serve(server, tls, handlers, tunnels);
     }
 
     static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers) {
-        var rpcServer = new RpcServer(server, tls, handlers);
-        Thread.ofVirtual().name("dunlin-gate").start(rpcServer::run);
+        return serve(server, tls, handlers, Tunnels.NONE);
+    }
+
+    private static RpcServer serve(
+            ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
+        var rpcServer = new RpcServer(server, tls, handlers, tunnels);
+        Thread.ofVirtual().name("dunlin-gate").start(() -> {
+            try {
+                rpcServer.run();
+            } finally {
+                rpcServer.stopped.complete(true);
+            }
+        });
         return rpcServer;
     }
 
@@ -129,7 +155,7 @@ public final class RpcServer implements Closeable {
                     return;
                 }
                 admit(plain);
-                Thread.ofVirtual().name("dunlin-link").start(() -> serve(plain));
+                Thread.ofVirtual().name("dunlin-link").start(() -> dispatch(plain));
             } catch (IOException e) {
                 if (server.isClosed()) {
                     return;
@@ -166,9 +192,42 @@ public final class RpcServer implements Closeable {
         }
     }
 
-    private void serve(Socket plain) {
-        try (plain;
-                Link link = Link.accept(plain, tls.get(), UNAUTHENTICATED_TIMEOUT)) {
+    private void dispatch(Socket plain) {
+        boolean isTakenOver = false;
+        try {
+            plain.setSoTimeout((int) UNAUTHENTICATED_TIMEOUT.toMillis());
+            int firstByte = plain.getInputStream().read();
+            if (firstByte == TLS_HANDSHAKE) {
+                serve(plain, firstByte);
+            } else if (firstByte >= 0) {
+                forget(plain);
+                isTakenOver = tunnels.accept(plain, firstByte);
+            }
+        } catch (IOException _) {
+            // The connection was closed or timed out, or the peer does not speak this protocol.
+        } finally {
+            forget(plain);
+            if (!isTakenOver) {
+                close(plain);
+            }
+        }
+    }
+
+    private void forget(Socket plain) {
+        open.remove(plain);
+        removeUnauthenticated(plain);
+    }
+
+    private void close(Socket plain) {
+        try {
+            plain.close();
+        } catch (IOException e) {
+            problem = "this manager cannot close a connection: " + e.getMessage();
+        }
+    }
+
+    private void serve(Socket plain, int firstByte) throws IOException {
+        try (Link link = Link.accept(plain, firstByte, tls.get(), UNAUTHENTICATED_TIMEOUT)) {
             Handler handler = handlers.get();
             Optional<X509Certificate> presented = link.certificate();
             Optional<Client> client = handler.identify(presented);
@@ -186,11 +245,6 @@ public final class RpcServer implements Closeable {
                     ticket.endCall();
                 }
             }
-        } catch (IOException e) {
-            // The connection was closed or timed out, or the peer does not speak this protocol.
-        } finally {
-            open.remove(plain);
-            removeUnauthenticated(plain);
         }
     }
 
@@ -205,11 +259,17 @@ public final class RpcServer implements Closeable {
         }
     }
 
+    /** A channel releases its port only when the thread that is blocked in {@code accept} has returned. */
+    private void awaitAcceptor() {
+        var _ = stopped.completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
+    }
+
     /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
         server.close();
         closed.countDown();
+        awaitAcceptor();
         for (Socket each : open) {
             each.close();
         }

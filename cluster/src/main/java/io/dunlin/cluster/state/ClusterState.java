@@ -37,7 +37,7 @@ public final class ClusterState {
 
     /**
      * The lowest state format level that supports extended task specifications, several networks per service, configs,
-     * task details and history, and node descriptions.
+     * task details and history, node descriptions, and temporary nodes.
      */
     public static final int EXTENDED_LEVEL = 7;
 
@@ -166,17 +166,21 @@ public final class ClusterState {
 
     /** Returns whether a node with this ID has been removed, and therefore must not be admitted again. */
     public boolean wasRemoved(String node) {
-        return data.nodes.wasRemoved(node);
+        return data.nodes.wasRemoved(node) || data.temporary.hasDeparted(node);
     }
 
-    /** Returns the number of nodes removed so far. */
+    public TemporaryNodes temporaryNodes() {
+        return data.temporary;
+    }
+
+    /** Returns the generation of the gossip key: one for each removed node, and for each batch of departed ones. */
     public int removals() {
-        return data.nodes.removals();
+        return data.nodes.removals() + data.temporary.rotations();
     }
 
     /** Returns the names of the most recently removed nodes, except names that are in use again. */
     List<String> removed() {
-        return data.nodes.removed();
+        return data.nodes.removed(data.temporary);
     }
 
     /** Returns the trusted root CA certificates, in PEM format. */

@@ -29,6 +29,15 @@ public sealed interface Command {
      */
     record AddNode(NodeEntry node, String replaced) implements Command {}
 
+    /** Adds a {@linkplain TemporaryNodes temporary} worker whose join token has been verified. Requires format level 7. */
+    record AddTemporaryNode(NodeEntry node) implements Command {}
+
+    /** Removes a temporary node that has exited or vanished, and releases its addresses. Requires format level 7. */
+    record RemoveTemporaryNode(String node) implements Command {}
+
+    /** Rotates the keys that departed temporary nodes know, if there are any. Requires format level 7. */
+    record RetireKeys() implements Command {}
+
     /** Promotes a worker, or demotes a manager. */
     record SetRole(String node, Role role) implements Command {}
 
@@ -264,7 +273,7 @@ public sealed interface Command {
                 Math.max(
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
-            case UpdateNode _, UpdateSecret _ -> 7;
+            case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;
             case UpdateService update when update.switchesMode() -> 7;
             case UpdateService update -> Math.max(ServiceEntry.minLevel(update.settings()), 3);
             case CreateSecret(var secret)

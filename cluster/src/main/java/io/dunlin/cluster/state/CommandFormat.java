@@ -5,6 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
 import io.dunlin.cluster.state.Command.Certified;
@@ -22,9 +23,11 @@ import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
+import io.dunlin.cluster.state.Command.RemoveTemporaryNode;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RetireKeys;
 import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
@@ -122,6 +125,9 @@ final class CommandFormat {
                         .stringMap(labels);
             case UpdateSecret(var id, long expected, var labels) ->
                 out.int32(34).string(id).int64(expected).stringMap(labels);
+            case AddTemporaryNode(var node) -> node.write(out.int32(35));
+            case RemoveTemporaryNode(var node) -> out.int32(36).string(node);
+            case RetireKeys _ -> out.int32(37);
         }
     }
 
@@ -172,6 +178,9 @@ final class CommandFormat {
                         in.constant(Availability.class),
                         in.stringMap());
             case 34 -> new UpdateSecret(in.string(), in.int64(), in.stringMap());
+            case 35 -> new AddTemporaryNode(NodeEntry.read(in));
+            case 36 -> new RemoveTemporaryNode(in.string());
+            case 37 -> new RetireKeys();
             default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }

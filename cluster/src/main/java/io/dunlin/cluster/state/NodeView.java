@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param raftId the node's Raft ID if it is a manager; 0 for a worker
  * @param managers the node IDs of the managers
  * @param roots the trusted root CA certificates, in PEM format
- * @param removals the number of nodes removed so far
+ * @param removals the {@linkplain ClusterState#removals() generation of the gossip key}
  * @param removed the names of the most recently removed nodes, which must not receive keys
  * @param keysDueMillis the time of the next data-path key rotation, in milliseconds since the epoch
  * @param networks the networks in which the node has endpoints or tasks, and those with a service published on the

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
@@ -55,11 +56,12 @@ final class Nodes {
         return removed.size();
     }
 
-    /** Returns the names of the most recently removed nodes, except names that are in use again. */
-    List<String> removed() {
+    /** Returns the names of the most recently removed and departed nodes, except names that are in use again. */
+    List<String> removed(TemporaryNodes temporary) {
         Set<String> used = byId.values().stream().map(NodeEntry::name).collect(Collectors.toSet());
-        return removed.values().stream()
-                .skip(Math.max(0, removed.size() - MAX_ANNOUNCED_REMOVALS))
+        return Stream.concat(
+                        removed.values().stream().skip(Math.max(0, removed.size() - MAX_ANNOUNCED_REMOVALS)),
+                        temporary.departedNames(MAX_ANNOUNCED_REMOVALS))
                 .filter(name -> !used.contains(name))
                 .distinct()
                 .toList();
@@ -155,6 +157,11 @@ final class Nodes {
         }
         drop(node.id());
         return Outcome.DONE;
+    }
+
+    /** Removes a temporary node, whose departure {@link TemporaryNodes} records. */
+    void forget(String id) {
+        byId.remove(id);
     }
 
     private void drop(String id) {

@@ -18,6 +18,7 @@ final class Permissions {
             case Command.Detach detach -> detach.node().equals(node);
             case Command.SetLevel level -> level.node().equals(node);
             case Command.RemoveNode remove -> remove.node().equals(node);
+            case Command.RemoveTemporaryNode remove -> remove.node().equals(node);
             case Command.ReportCapacity offer -> offer.node().equals(node);
             case Command.ReportTasks report -> report.node().equals(node);
             default -> false;

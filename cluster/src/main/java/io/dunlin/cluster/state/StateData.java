@@ -14,7 +14,8 @@ import java.util.List;
  * Transitions} changes them. Not thread-safe.
  *
  * <p>The fields that {@link ClusterState#EXTENDED_LEVEL} adds to services, tasks, capacities and secrets follow the
- * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last.
+ * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last,
+ * followed by the temporary nodes if the swarm has had any.
  */
 final class StateData {
     String swarm = "";
@@ -30,6 +31,7 @@ final class StateData {
     Services services;
     Tasks tasks = new Tasks();
     Secrets secrets = new Secrets();
+    final TemporaryNodes temporary = new TemporaryNodes();
     final Revisions revisions = new Revisions(this);
     long changes;
 
@@ -100,6 +102,9 @@ final class StateData {
             secrets.writeExtension(out);
             networks.writeExtension(out);
             revisions.write(out);
+            if (!temporary.isEmpty()) {
+                temporary.write(out);
+            }
         }
         return out.toBytes();
     }
@@ -129,6 +134,9 @@ final class StateData {
             state.secrets.readExtension(in);
             state.networks.readExtension(in);
             state.revisions.read(in);
+            if (!in.isAtEnd()) {
+                state.temporary.read(in);
+            }
         }
         in.requireEnd();
         state.level = level;

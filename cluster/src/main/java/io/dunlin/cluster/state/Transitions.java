@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
 import io.dunlin.cluster.state.Command.Certified;
@@ -19,9 +20,11 @@ import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
+import io.dunlin.cluster.state.Command.RemoveTemporaryNode;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RetireKeys;
 import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
@@ -40,7 +43,6 @@ import io.dunlin.ipam.Result.Refused;
 import io.dunlin.ipam.UsageListener;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The transition function of the {@link ClusterState}. It authorizes and deduplicates each request, and dispatches the
@@ -51,11 +53,13 @@ final class Transitions {
     private final StateData data;
     private final TaskTransitions tasks;
     private final NetworkTransitions networks;
+    private final NodeTransitions nodes;
 
     Transitions(StateData data) {
         this.data = data;
         this.tasks = new TaskTransitions(data);
         this.networks = new NetworkTransitions(data);
+        this.nodes = new NodeTransitions(data, tasks);
     }
 
     Outcome apply(Request request) {
@@ -100,17 +104,20 @@ final class Transitions {
         }
         return switch (command) {
             case InitSwarm found -> init(found);
-            case AddNode add -> add(add);
-            case SetRole(var node, var role) -> changeNode(node, () -> setRole(node, role));
+            case AddNode add -> nodes.add(add);
+            case AddTemporaryNode(var node) -> nodes.addTemporary(node);
+            case RemoveTemporaryNode(var node) -> nodes.removeTemporary(node);
+            case RetireKeys _ -> nodes.retireKeys();
+            case SetRole(var node, var role) -> nodes.change(node, () -> nodes.setRole(node, role));
             case SetNode(var node, var availability, var labels) ->
-                changeNode(node, () -> data.nodes.change(node, before -> before.settings(availability, labels)));
-            case UpdateNode update -> changeNode(update.node(), () -> update(update));
+                nodes.change(node, () -> data.nodes.change(node, before -> before.settings(availability, labels)));
+            case UpdateNode update -> nodes.change(update.node(), () -> nodes.update(update));
             case SetLevel(var node, int newest) -> data.nodes.change(node, before -> before.level(newest));
-            case RemoveNode remove -> remove(remove);
+            case RemoveNode remove -> nodes.remove(remove);
             case RotateToken(var role) -> {
                 data.trust.rotateToken(role);
                 data.revisions.onSwarmChanged();
-                yield Outcome.DONE;
+                yield nodes.retireKeys();
             }
             case AddRoot(var root) -> data.trust.add(root);
             case RemoveRoot(var root) -> data.trust.remove(root);
@@ -159,10 +166,7 @@ final class Transitions {
                 data.revisions.onSwarmChanged();
                 yield Outcome.DONE;
             }
-            case ReportCapacity(var node, var capacity) -> {
-                data.tasks.setCapacity(node, capacity);
-                yield Outcome.DONE;
-            }
+            case ReportCapacity(var node, var capacity) -> nodes.setCapacity(node, capacity);
             case PlanTasks plan -> tasks.plan(plan);
             case ReportTasks report -> tasks.report(report);
             case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.wrappingRoots());
@@ -178,40 +182,11 @@ final class Transitions {
         };
     }
 
-    private static Outcome ifDone(Outcome outcome, Runnable consequence) {
+    static Outcome ifDone(Outcome outcome, Runnable consequence) {
         if (outcome instanceof Outcome.Done) {
             consequence.run();
         }
         return outcome;
-    }
-
-    private Outcome changeNode(String id, Supplier<Outcome> change) {
-        Optional<NodeEntry> before = data.nodes.find(id);
-        Outcome outcome = change.get();
-        if (before.isPresent()
-                && data.nodes.find(id).filter(before.get()::hasSettingsOf).isEmpty()) {
-            data.revisions.onNodeChanged(id);
-        }
-        return outcome;
-    }
-
-    private Outcome setRole(String id, Role role) {
-        return data.nodes
-                .find(id)
-                .filter(node -> role == Role.MANAGER && isTooOld(node))
-                .map(this::tooOld)
-                .orElseGet(() -> data.nodes.setRole(id, role));
-    }
-
-    private Outcome update(UpdateNode update) {
-        Optional<NodeEntry> node = data.nodes.find(update.node());
-        if (node.isPresent() && data.revisions.of(node.get()).index() != update.expected()) {
-            return changed("node " + node.get().name());
-        }
-        Outcome outcome = setRole(update.node(), update.role());
-        return outcome instanceof Outcome.Done
-                ? data.nodes.change(update.node(), before -> before.settings(update.availability(), update.labels()))
-                : outcome;
     }
 
     private Outcome update(UpdateSecret update) {
@@ -232,7 +207,7 @@ final class Transitions {
                         () -> data.revisions.onSecretChanged(secret.name()));
     }
 
-    private static Outcome changed(String object) {
+    static Outcome changed(String object) {
         return Outcome.rejected(
                 Reason.STALE, "update out of sequence: " + object + " has been changed: read it and try again");
     }
@@ -302,61 +277,9 @@ final class Transitions {
                 .map(NodeEntry::id)
                 .findFirst()
                 .orElse("");
-        Outcome outcome = add(new AddNode(manager, replaced));
+        Outcome outcome = nodes.add(new AddNode(manager, replaced));
         takeOver(manager.id());
         return outcome;
-    }
-
-    /** Returns whether a node's software version is too old for the swarm's state format level. */
-    private boolean isTooOld(NodeEntry node) {
-        return node.level() < data.level;
-    }
-
-    private Outcome tooOld(NodeEntry node) {
-        return Outcome.rejected(
-                Reason.TOO_NEW,
-                "node " + node.describe() + " runs a version that is too old to manage this swarm: upgrade it first");
-    }
-
-    private Outcome add(AddNode add) {
-        if (add.node().role() == Role.MANAGER && isTooOld(add.node())) {
-            return tooOld(add.node());
-        }
-        Optional<NetworkEntry> unsupported = data.networks.all().stream()
-                .filter(network -> network.hasCustomGateway() && add.node().level() < ClusterState.EXTENDED_LEVEL)
-                .findFirst();
-        if (unsupported.isPresent()) {
-            return Outcome.rejected(
-                    Reason.TOO_NEW,
-                    "node " + add.node().describe()
-                            + " runs a version that does not support the custom gateway of network "
-                            + unsupported.get().name() + ": upgrade it first");
-        }
-        Outcome outcome = ifDone(
-                data.nodes.add(add),
-                () -> data.revisions.onNodeChanged(add.node().id()));
-        if (outcome instanceof Outcome.Done && !add.replaced().isEmpty()) {
-            releaseNode(add.replaced(), Optional.of(add.node().id()));
-        }
-        return outcome;
-    }
-
-    private Outcome remove(RemoveNode remove) {
-        Outcome outcome = data.nodes.remove(remove);
-        if (outcome instanceof Outcome.Done) {
-            releaseNode(remove.node(), Optional.empty());
-        }
-        return outcome;
-    }
-
-    private void releaseNode(String node, Optional<String> successor) {
-        data.networks.handOver(node, successor, data.nowMillis);
-        data.trust.removeNode(node);
-        data.outcomes.removeNode(node);
-        tasks.removeNode(node);
-        data.revisions.onNodeChanged(node);
-        // Rotate the data-path keys immediately, because the removed node knows the current keys.
-        data.keysDueMillis = data.nowMillis;
     }
 
     private Outcome raise(int higher) {

@@ -185,10 +185,18 @@ public final class Views {
                 yield _ -> isLast;
             }
             case AddNode(var node, var replaced) ->
-                id -> node.role() == Role.MANAGER || id.equals(node.id()) || !replaced.isEmpty();
+                node.role() == Role.MANAGER
+                                || !replaced.isEmpty()
+                                || state.removed().contains(node.name())
+                        ? _ -> true
+                        : node.id()::equals;
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
-            case SetNode _, RotateToken _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
+            case RotateToken _ -> {
+                boolean rotatesKeys = state.temporaryNodes().isRotationPending();
+                yield _ -> rotatesKeys;
+            }
+            case SetNode _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
             case SealSecretsKey _, CreateSecret _, UpdateSecret _, RemoveSecret _ -> _ -> false;
             case PlanTasks plan -> ofPlan(state, plan);
             case ReportTasks report -> ofReport(state, report);

@@ -110,9 +110,10 @@ public final class WorkerRequests {
      * ports, only nodes that have a task in the network need an ingress endpoint.
      */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
-        if (state.node(attach.node())
-                .filter(node -> node.ingressEndpoint().equals(attach.endpoint()))
-                .isEmpty()) {
+        if (state.temporaryNodes().contains(attach.node())
+                || state.node(attach.node())
+                        .filter(node -> node.ingressEndpoint().equals(attach.endpoint()))
+                        .isEmpty()) {
             return false;
         }
         boolean hasTaskThere = state.tasksOn(attach.node()).stream()

@@ -57,6 +57,10 @@ class RpcRolesTest {
             RETURN worker manager demoted
             SECRET worker manager demoted
             ROOT_KEY manager
+            JOIN_TEMPORARY anonymous worker manager demoted removed removed-manager
+            DIAL_BACK anonymous worker manager demoted removed removed-manager
+            RELAY_REPLY manager
+            LIST_ATTACHABLE worker manager demoted
             """;
 
     /** The errors that an authorized caller gets, because this swarm has no secret and no rotation in progress. */
@@ -103,8 +107,12 @@ class RpcRolesTest {
     }
 
     private byte[] joinRequest(JoinToken token, KeyPair keys) throws GeneralSecurityException {
+        return joinRequest(RpcMethod.JOIN, token, keys);
+    }
+
+    private byte[] joinRequest(RpcMethod call, JoinToken token, KeyPair keys) throws GeneralSecurityException {
         return new ByteWriter()
-                .constant(RpcMethod.JOIN)
+                .constant(call)
                 .string(token.format())
                 .byteArray(Keys.signingRequest(keys))
                 .string("new")
@@ -118,14 +126,21 @@ class RpcRolesTest {
         KeyPair keys = caller.isPresent() ? caller.get().keys() : Keys.generate(random);
         var out = new ByteWriter().constant(call);
         ByteWriter request = switch (call) {
-            case JOIN -> new ByteWriter().bytes(joinRequest(manager.token(Role.WORKER), Keys.generate(random)));
+            case JOIN, JOIN_TEMPORARY ->
+                new ByteWriter().bytes(joinRequest(call, manager.token(Role.WORKER), Keys.generate(random)));
             case RENEW -> out.byteArray(Keys.signingRequest(keys));
             case DECIDE ->
                 out.byteArray(new Request(node, Long.MAX_VALUE, 0, 0, new Command.Detach("a", node, "web")).toBytes());
             case AGREE, MEET, HEAR, NEED -> out.int32(0);
             case WATCH -> out.int64(0).byteArray(new byte[0]).int64(1);
             case FIND, ROOT_KEY -> out.string("backend");
-            case PING -> out;
+            case PING, LIST_ATTACHABLE -> out;
+            case DIAL_BACK ->
+                out.string(manager.token(Role.WORKER).format())
+                        .string("")
+                        .int32(0)
+                        .byteArray(new byte[0]);
+            case RELAY_REPLY -> out.string(node).int64(0).byteArray(new byte[0]);
             case CARRY -> out.string(node).byteArray(new byte[0]);
             case RETURN -> out.int64(0).byteArray(new byte[0]);
             case SECRET -> out.int64(0).string("password");

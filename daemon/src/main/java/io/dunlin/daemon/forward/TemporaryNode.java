@@ -3,6 +3,7 @@ package io.dunlin.daemon.forward;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -16,6 +17,7 @@ import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -24,12 +26,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A short-lived cluster node with one in-memory endpoint. {@link #close} releases its address and leaves the cluster.
- * Thread-safe.
+ * A short-lived cluster node with one in-memory endpoint. {@link #close} releases its address and leaves the cluster
+ * or the swarm. Thread-safe.
  */
 public final class TemporaryNode implements ForwardingNode {
     private static final long PATH_POLL_SECONDS = 1;
@@ -37,14 +40,33 @@ public final class TemporaryNode implements ForwardingNode {
     private static final int MAX_NETWORK_POLLS = 60;
 
     private final OverlayNode node;
+
+    /** The node's membership in a swarm, or null in a cluster without managers. */
+    private final @Nullable TemporaryMember member;
+
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // guarded by this
     private @Nullable Endpoint endpoint;
     private @Nullable Forwarding forwarding;
 
-    private TemporaryNode(OverlayNode node) {
+    private TemporaryNode(OverlayNode node, @Nullable TemporaryMember member) {
         this.node = node;
+        this.member = member;
+    }
+
+    /**
+     * What a node needs to join a swarm.
+     *
+     * @param address the local underlay address
+     * @param members the addresses of managers or other members
+     */
+    public record SwarmAccess(String name, String address, List<HostPort> members, String token) {
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "node " + name + " at " + address + ", through " + members;
+        }
     }
 
     /** Waits until a node has discovered its peers and established keys with them. */
@@ -66,17 +88,40 @@ public final class TemporaryNode implements ForwardingNode {
             GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> progress)
             throws IOException, InterruptedException {
         ClusterDiscovery discovery = ClusterDiscovery.find(gossip, progress);
-        var started = new TemporaryNode(OverlayNode.start(
-                NodeConfig.named(gossip.name())
-                        .dataPath(gossip.listen().host())
-                        .port(discovery.dataPathPort())
-                        .workers(1)
-                        .gossip(discovery.gossip()),
-                NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED)));
+        var started = new TemporaryNode(
+                OverlayNode.start(
+                        NodeConfig.named(gossip.name())
+                                .dataPath(gossip.listen().host())
+                                .port(discovery.dataPathPort())
+                                .workers(1)
+                                .gossip(discovery.gossip()),
+                        NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED)),
+                null);
         try {
             readiness.await(started.node);
             started.attach(network, started.networks());
             readiness.await(started.node); // wait for keys if the network is encrypted
+            return started;
+        } catch (IOException | RuntimeException | InterruptedException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Joins a swarm as a temporary worker, and attaches an endpoint with the same name as the node.
+     *
+     * @param network the network to attach to, or null if the swarm has only one that is attachable
+     * @throws BadInput if the token is rejected, or the network cannot be used
+     */
+    public static TemporaryNode join(
+            SwarmAccess access, @Nullable String network, Readiness readiness, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        TemporaryMember member = TemporaryMember.join(access, network, progress);
+        var started = new TemporaryNode(member.node().node(), member);
+        try {
+            started.attach(() -> member.node().network(member.network()));
+            readiness.await(started.node);
             return started;
         } catch (IOException | RuntimeException | InterruptedException e) {
             started.close();
@@ -99,16 +144,18 @@ public final class TemporaryNode implements ForwardingNode {
         return known;
     }
 
-    private synchronized void attach(@Nullable String requested, List<PoolsStatus.Network> knownNetworks)
-            throws IOException {
+    private void attach(@Nullable String requested, List<PoolsStatus.Network> knownNetworks) throws IOException {
         PoolsStatus.Network known = choose(requested, knownNetworks);
         if (known.isEncrypted() && node.keys().isEmpty()) {
             throw new BadInput("network " + known.name()
                     + " is encrypted with static keys: omit --join and run the command on one of its nodes");
         }
+        attach(() -> node.network(NetworkSpec.named(known.name())));
+    }
+
+    private synchronized void attach(Supplier<OverlayNetwork> network) throws IOException {
         try {
-            OverlayNetwork network = node.network(NetworkSpec.named(known.name()));
-            endpoint = network.attach(EndpointSpec.named(node.name()).sockets());
+            endpoint = network.get().attach(EndpointSpec.named(node.name()).sockets());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new BadInput(OneLine.of(e), e);
         }
@@ -135,7 +182,8 @@ public final class TemporaryNode implements ForwardingNode {
     /** Returns a human-readable message with the node's name and addresses. */
     public synchronized String joinMessage() {
         Endpoint attached = Optional.ofNullable(endpoint).orElseThrow();
-        return "joined the cluster as node " + node.name() + ", with "
+        return (member == null ? "joined the cluster as node " : "joined the swarm as temporary node ") + node.name()
+                + ", with "
                 + attached.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "));
     }
 
@@ -167,10 +215,15 @@ public final class TemporaryNode implements ForwardingNode {
     /**
      * Logs each unreachable peer once. Without this message, the only symptom of a firewall or router that drops the
      * packets would be connection timeouts.
+     *
+     * @throws IOException if the swarm has removed the node
      */
-    private void watchPaths(Consumer<String> errors) throws InterruptedException {
+    private void watchPaths(Consumer<String> errors) throws IOException, InterruptedException {
         var reported = new HashSet<String>();
         while (!closed.await(PATH_POLL_SECONDS, TimeUnit.SECONDS)) {
+            if (member != null && member.membership().isRemoved()) {
+                throw new IOException(member.membership().status().error());
+            }
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
                     errors.accept("data path traffic is blocked between this host and node " + peer.name() + " at "
@@ -208,7 +261,7 @@ public final class TemporaryNode implements ForwardingNode {
     @Override
     public synchronized void close() throws IOException {
         closed.countDown();
-        try (node) {
+        try (Closeable _ = member == null ? node::close : member.node()) {
             if (forwarding != null) {
                 forwarding.close();
                 forwarding = null;

@@ -12,6 +12,8 @@ import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.daemon.swarm.SwarmPlan;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final SwarmHost swarm;
     private final ControlSocket controlSocket;
     private final EngineApiSocket engineApi;
+    private volatile LinkOptions links = LinkOptions.DEFAULT;
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable MonitoringPorts monitoringPorts;
 
@@ -94,6 +97,11 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     }
 
     @Override
+    public LinkOptions links() {
+        return links;
+    }
+
+    @Override
     public EngineApiStatus engineApi() {
         return engineApi.status();
     }
@@ -106,6 +114,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
      * @throws BadInput if the configuration cannot be applied on this host
      */
     public Optional<NodeSupervisor> start(Optional<NodePlan> read) throws IOException {
+        links = read.orElseGet(() -> applyOptions.apply(SwarmPlan.blank(name)))
+                .options()
+                .links();
         swarm.resume();
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {

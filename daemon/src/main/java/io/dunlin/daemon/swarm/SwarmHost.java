@@ -4,6 +4,7 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.assembly.Credentials;
 import io.dunlin.swarm.assembly.MemberStatus;
@@ -42,6 +43,11 @@ public final class SwarmHost implements AutoCloseable {
         /** Restarts the node in the host's current swarm, or standalone if it has none. */
         void restart(String reason) throws IOException;
 
+        /** Returns the link settings with which the node runs, or is about to start. */
+        default LinkOptions links() {
+            return LinkOptions.DEFAULT;
+        }
+
         /** Returns the Engine API socket that the host serves, or the reason why there is none. */
         default EngineApiStatus engineApi() {
             return EngineApiStatus.unavailable("this program does not serve the Engine API");
@@ -79,7 +85,12 @@ public final class SwarmHost implements AutoCloseable {
 
     private SwarmMembership.Settings settings(SwarmAddresses addresses) {
         return new SwarmMembership.Settings(
-                name, directory, addresses.currentListenAddress(), addresses.currentAdvertiseAddress(), log);
+                name,
+                directory,
+                addresses.currentListenAddress(),
+                addresses.currentAdvertiseAddress(),
+                log,
+                node.links());
     }
 
     /** Restores the swarm membership saved in the state directory, if there is one. */

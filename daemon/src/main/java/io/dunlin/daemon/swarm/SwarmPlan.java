@@ -16,8 +16,18 @@ import java.util.Optional;
  * Builds a swarm node's configuration when there is no configuration file. The settings come from the options given
  * when the host joined the swarm.
  */
-final class SwarmPlan {
+public final class SwarmPlan {
     private SwarmPlan() {}
+
+    /** Returns a configuration with only a name, to which options can be applied before the host is in a swarm. */
+    public static NodePlan blank(String name) {
+        return plan(Map.of(), NodeConfig.named(name), NodeOptions.DEFAULT);
+    }
+
+    private static NodePlan plan(Map<String, String> given, NodeConfig node, NodeOptions options) {
+        return new NodePlan(
+                "", given, node, options, Optional.empty(), SecurityAssociations.NONE, List.of(), List.of());
+    }
 
     /**
      * Returns the configuration of the node with the given name.
@@ -33,14 +43,9 @@ final class SwarmPlan {
                 : dataPathSetting;
         int given = node.addresses().dataPathPort();
         int port = given != 0 ? given : node.membership().dataPathPort();
-        return new NodePlan(
-                "",
+        return plan(
                 Map.of("dataPath.address", dataPathSetting),
                 NodeConfig.named(name).dataPath(address).port(port),
-                NodeOptions.DEFAULT.ports(given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED),
-                Optional.empty(),
-                SecurityAssociations.NONE,
-                List.of(),
-                List.of());
+                NodeOptions.DEFAULT.ports(given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED));
     }
 }

@@ -29,11 +29,13 @@ final class ManagerContactMonitor implements AutoCloseable {
                     String error = membership.problem();
                     if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
                         isOwnManager = error.equals(membership.managerProblem());
-                        log.accept((isOwnManager ? "" : "this node keeps running without its swarm's managers: ")
-                                + error
-                                + (membership.isRemoved()
-                                        ? ". Run \"overlay-node swarm leave\" to leave the swarm"
-                                        : ""));
+                        boolean isOver = membership.isTemporary() && membership.isRemoved();
+                        log.accept(
+                                (isOwnManager || isOver ? "" : "this node keeps running without its swarm's managers: ")
+                                        + error
+                                        + (membership.isRemoved() && !isOver
+                                                ? ". Run \"overlay-node swarm leave\" to leave the swarm"
+                                                : ""));
                     } else if (error.isEmpty()) {
                         if (failedPolls > TOLERATED_POLLS) {
                             log.accept(

@@ -1,9 +1,14 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinAbortedException;
 import io.dunlin.cluster.manager.Memberships;
+import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.swarm.SwarmConfig;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.security.KeyPair;
 import java.util.List;
@@ -23,11 +28,46 @@ public final class SwarmJoin {
         this.keys = Memberships.generateKeys(SystemHost.get());
     }
 
-    /** Joins through the first manager that responds. */
+    /**
+     * Joins through the first member that responds. A host that refuses connections on the default managers' port may
+     * be a worker, so its gossip port is tried too.
+     */
     public SwarmMembership attempt(SwarmMembership.Settings settings, List<InetSocketAddress> managers)
             throws IOException {
+        try {
+            return join(settings, managers);
+        } catch (IOException e) {
+            List<InetSocketAddress> workers = managers.stream()
+                    .filter(each -> each.getPort() == SwarmConfig.MANAGER_PORT && !each.isUnresolved())
+                    .map(each -> new InetSocketAddress(each.getAddress(), GossipConfig.DEFAULT_PORT))
+                    .toList();
+            if (!(e.getCause() instanceof ConnectException) || isLocalFailure(e) || workers.isEmpty()) {
+                throw e;
+            }
+            try {
+                return join(settings, workers);
+            } catch (IOException second) {
+                if (isLocalFailure(second) || isRejection(second)) {
+                    throw second;
+                }
+                e.addSuppressed(second);
+                throw e;
+            }
+        }
+    }
+
+    private SwarmMembership join(SwarmMembership.Settings settings, List<InetSocketAddress> members)
+            throws IOException {
         return new SwarmMembership(
-                settings, (setup, advertise) -> Memberships.join(setup, advertise, token, managers, keys));
+                settings,
+                (setup, advertise) -> settings.isTemporary()
+                        ? Memberships.joinTemporarily(setup, advertise, token, members, keys)
+                        : Memberships.join(setup, advertise, token, members, keys));
+    }
+
+    /** Returns whether an attempt failed because a manager has rejected it, or belongs to another swarm. */
+    public static boolean isRejection(IOException failure) {
+        return failure instanceof RejectedException || failure instanceof UntrustedPeerException;
     }
 
     /** Returns whether an attempt failed because of this host, such as its disk, and must not be repeated. */

@@ -10,11 +10,13 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
@@ -55,6 +57,9 @@ public final class SwarmMembership implements Closeable {
     private final Host host;
     private final Membership membership;
 
+    /** The directory for the membership's files, which a temporary node does not use. */
+    private final Path directory;
+
     /** The components that run while the membership is active, or null until {@link #activate} has succeeded. */
     private volatile @Nullable Active active;
 
@@ -64,12 +69,28 @@ public final class SwarmMembership implements Closeable {
      * The settings of a swarm member.
      *
      * @param name the configured name of the node
-     * @param directory the directory for the membership's files
+     * @param directory the directory for the membership's files, or null for a temporary node
      * @param listen the address to listen on while the node is a manager
      * @param advertise the IP address at which other nodes reach this host
      * @param log receives log lines, on any thread
+     * @param links selects the proxy through which the node may reach the managers
      */
-    public record Settings(String name, Path directory, HostPort listen, String advertise, Consumer<String> log) {}
+    public record Settings(
+            String name,
+            @Nullable Path directory,
+            HostPort listen,
+            String advertise,
+            Consumer<String> log,
+            LinkOptions links) {
+        /** Returns the settings of a node that has no files, and is removed from the swarm when it is closed. */
+        public static Settings temporary(String name, String advertise, Consumer<String> log, LinkOptions links) {
+            return new Settings(name, null, new HostPort(advertise, SwarmConfig.MANAGER_PORT), advertise, log, links);
+        }
+
+        boolean isTemporary() {
+            return directory == null;
+        }
+    }
 
     /** Thrown if no manager of the node's swarm responds. It is not thrown if a manager responds with a rejection. */
     public static final class UnreachableException extends IOException {
@@ -89,9 +110,9 @@ public final class SwarmMembership implements Closeable {
         this.host = SystemHost.get();
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());
+        this.directory = Objects.requireNonNullElse(settings.directory(), Path.of(""));
         this.membership = opener.open(
-                new Membership.Setup(settings.name(), settings.directory(), listen, host, TIMEOUT),
-                settings.advertise());
+                new Membership.Setup(settings.name(), directory, listen, host, TIMEOUT), settings.advertise());
     }
 
     /** Returns whether the directory holds a membership that can be resumed. */
@@ -156,11 +177,11 @@ public final class SwarmMembership implements Closeable {
      * been lost.
      */
     public void awaitLostAssignments() throws IOException {
-        if (membership.assignments().isEmpty()) {
+        if (membership.assignments().isEmpty() && !settings.isTemporary()) {
             settings.log()
                     .accept("node " + settings.name()
                             + " is waiting for its assignments from the swarm's managers: "
-                            + settings.directory().resolve("node/news")
+                            + directory.resolve("node/news")
                             + " is missing or corrupt, so they must resend it");
         }
         while (membership.assignments().isEmpty()) {
@@ -198,9 +219,8 @@ public final class SwarmMembership implements Closeable {
     public OverlayNode startNode(NodeConfig config, NodeOptions options, String advertise) throws IOException {
         membership.updateAddress(advertise);
         NodeConfig complete = SwarmSettings.complete(config, membership, gossipConfig(config, advertise));
-        if (complete.keys().ringFile() == null) {
-            complete = complete.keys(
-                    complete.keys().ringFile(SwarmSettings.usableRing(settings.directory(), settings.log())));
+        if (complete.keys().ringFile() == null && !settings.isTemporary()) {
+            complete = complete.keys(complete.keys().ringFile(SwarmSettings.usableRing(directory, settings.log())));
         }
         return OverlayNode.start(
                 complete,
@@ -268,6 +288,16 @@ public final class SwarmMembership implements Closeable {
         }
     }
 
+    /** Asks a manager for the names of the networks in which this node may attach endpoints. */
+    public List<String> attachableNetworks() throws IOException {
+        return membership.attachableNetworks();
+    }
+
+    /** Returns whether the managers have removed this node, which is permanent. */
+    public boolean isRemoved() {
+        return membership.isRemoved();
+    }
+
     private NodeView view() {
         return membership.assignments().orElseThrow().view();
     }
@@ -321,16 +351,21 @@ public final class SwarmMembership implements Closeable {
 
     /** Deletes the stored data-path keys after the node has left the swarm. */
     public void deleteKeyRing() throws IOException {
-        Files.deleteIfExists(SwarmSettings.ring(settings.directory()));
+        if (!settings.isTemporary()) {
+            Files.deleteIfExists(SwarmSettings.ring(directory));
+        }
     }
 
-    /** Disconnects from the swarm. The node remains a member. Idempotent. */
+    /** Disconnects from the swarm. The node remains a member, unless it is temporary. Idempotent. */
     @Override
     public void close() throws IOException {
         Active running = active;
         if (running != null) {
             running.monitor().close();
             running.gossip().close();
+        }
+        if (settings.isTemporary()) {
+            membership.leave(true);
         }
         membership.close();
     }

@@ -119,6 +119,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     private List<Problem> nodeProblems(ClusterState state, Set<String> peers) {
         var problems = new ArrayList<Problem>();
         down(state, peers).stream()
+                .filter(each -> !state.temporaryNodes().contains(each.id())) // It is starting, or is removed soon.
                 .map(state.nodeNames()::displayName)
                 .forEach(name -> problems.add(new Problem(
                         Problem.NODE,

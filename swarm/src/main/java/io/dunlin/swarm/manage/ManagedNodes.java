@@ -12,7 +12,6 @@ import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmMember;
@@ -20,8 +19,6 @@ import io.dunlin.swarm.SwarmRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +53,8 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
             String version,
             long nanoCpus,
             long memoryBytes,
+            boolean isTemporary,
+            boolean isOutboundOnly,
             Revision revision)
             implements SwarmMember {}
 
@@ -66,6 +65,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
             String hostname,
             NodeDescription host,
             Resources resources,
+            boolean isTemporary,
             Revisions.Entry revision) {
         static Identity of(ClusterState state, NodeEntry known) {
             NodeEntry node = state.node(known.id()).orElse(known); // The settings must match the revision.
@@ -76,6 +76,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                     state.nodeNames().hostname(node),
                     state.description(node.id()),
                     capacity == null ? Resources.NONE : capacity.resources(),
+                    state.temporaryNodes().contains(node.id()),
                     state.revisions().of(node));
         }
     }
@@ -123,16 +124,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
     }
 
     private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) throws IOException {
-        var up = new HashSet<String>();
-        var addresses = new HashMap<String, IpAddress>();
-        for (PeerStatus peer : node.peers().all()) {
-            addresses.put(peer.name(), peer.path().vtep());
-            if (peer.state() != PeerStatus.State.FAILED) {
-                up.add(peer.name());
-            }
-        }
-        up.add(node.name());
-        Optional.ofNullable(node.config().dataPath()).ifPresent(own -> addresses.put(node.name(), own));
+        Map<String, NodeLocation> locations = NodeLocation.byName(node);
         Set<String> unreachable = Set.copyOf(manager.unreachableManagers());
         Optional<String> leader = manager.leader();
         return manager
@@ -140,21 +132,14 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                         entries.stream().map(each -> Identity.of(state, each)).toList())
                 .stream()
                 .map(each -> describe(
-                        each,
-                        up.contains(each.entry().name()),
-                        Optional.ofNullable(addresses.get(each.entry().name())),
-                        unreachable,
-                        leader))
+                        each, locations.getOrDefault(each.entry().name(), NodeLocation.UNKNOWN), unreachable, leader))
                 .toList();
     }
 
     private SwarmMember describe(
-            Identity identity,
-            boolean isUp,
-            Optional<IpAddress> address,
-            Set<String> unreachable,
-            Optional<String> leader) {
+            Identity identity, NodeLocation location, Set<String> unreachable, Optional<String> leader) {
         NodeEntry entry = identity.entry();
+        boolean isUp = location.isUp();
         boolean isManager = entry.role() == Role.MANAGER;
         boolean isLeader = leader.equals(Optional.of(entry.id()));
         return new NodeSnapshot(
@@ -173,10 +158,12 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                 identity.host().os(),
                 identity.host().architecture(),
                 identity.host().engineLabels(),
-                address,
+                location.address(),
                 identity.host().version(),
                 identity.resources().milliCpus() * NANOS_PER_MILLI,
                 identity.resources().memoryBytes(),
+                identity.isTemporary(),
+                location.isOutboundOnly(),
                 RevisionCheck.describe(identity.revision()));
     }
 
@@ -184,10 +171,23 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
         ClusterStore manager = member.requireManager();
         Role role = Role.valueOf(desired.name());
         NodeEntry entry = find(manager, name);
+        requireDialable(entry, role);
         if (!isForced) {
             requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         }
         return change(manager, entry.id(), new Command.SetRole(entry.id(), role), after -> after.role() == role);
+    }
+
+    private void requireDialable(NodeEntry entry, Role role) {
+        if (role == Role.MANAGER
+                && entry.role() != Role.MANAGER
+                && NodeLocation.byName(node)
+                        .getOrDefault(entry.name(), NodeLocation.UNKNOWN)
+                        .isOutboundOnly()) {
+            throw Rejections.invalid("cannot promote node " + entry.name()
+                    + ": it is behind NAT or a firewall, and the other nodes must be able to connect to a manager."
+                    + " Promote another node, or make its ports reachable and restart it");
+        }
     }
 
     private void requireQuorum(ClusterStore manager, NodeEntry entry, Role role, String verb) throws IOException {
@@ -230,6 +230,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                 .await(manager, host, state -> state.revisions().of(find(state, id, id)));
         NodeEntry entry = find(manager, id);
         Role role = Role.valueOf(desired.name());
+        requireDialable(entry, role);
         requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         var settings = new Command.SetNode(
                 id, io.dunlin.cluster.state.Availability.valueOf(availability.name()), new TreeMap<>(labels));

@@ -42,6 +42,8 @@ public record NodesReply(
      * @param os the host's operating system, or empty if the node has not reported it
      * @param architecture the host's architecture, or empty if the node has not reported it
      * @param engineLabels the labels of the host's container engine
+     * @param isTemporary whether the node is removed when its program ends
+     * @param isOutboundOnly whether the node cannot be dialed, usually because it is behind NAT
      */
     public record Node(
             String id,
@@ -65,7 +67,13 @@ public record NodesReply(
             String architecture,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            Map<String, String> engineLabels) {
+            Map<String, String> engineLabels,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+            boolean isTemporary,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+            boolean isOutboundOnly) {
         public Node {
             engineLabels = Map.copyOf(engineLabels);
             labels = Map.copyOf(labels);
@@ -87,7 +95,9 @@ public record NodesReply(
                     member.hostname(),
                     member.os(),
                     member.architecture(),
-                    member.engineLabels());
+                    member.engineLabels(),
+                    member.isTemporary(),
+                    member.isOutboundOnly());
         }
     }
 

@@ -101,6 +101,7 @@ public final class Orchestrator implements AutoCloseable {
 
     // The following fields are confined to the orchestrator's thread.
     private final ExpectedNodes expected;
+    private final TemporaryNodeReaper reaper;
     private final TraitsCache traits = new TraitsCache();
     private TaskTimers timers;
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
@@ -140,6 +141,7 @@ public final class Orchestrator implements AutoCloseable {
         this.serviceErrors = new FailureLog(log);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
         this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
+        this.reaper = new TemporaryNodeReaper(host, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(this::run);
@@ -190,9 +192,11 @@ public final class Orchestrator implements AutoCloseable {
                 timers = new TaskTimers(host.nanoClock());
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
+                reaper.reset();
                 succeeded();
                 return isLeading;
             }
+            reaper.run(manager.get(), lost.current());
             schedule(manager.get(), awaited);
             succeeded();
         } catch (IOException | RuntimeException | Error e) {

@@ -1,0 +1,214 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.rpc.RejectedException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Selects the address to which a worker sends an RPC, and fails over to the others. A firewall may let the node reach
+ * only one of them, so a call never waits for one address after another to time out. Thread-safe.
+ *
+ * <ol>
+ *   <li>It tries the addresses that are known to work: the managers in random order, which balances the workers across
+ *       them, and then the {@link EntryPoints}. The other managers are pinged in the background.
+ *   <li>It pings the remaining addresses at the same time, and tries them in the order in which they respond.
+ *   <li>It does the same with the former managers, which may have been promoted again.
+ * </ol>
+ */
+final class ManagerSelector {
+    private static final Duration PING_INTERVAL = Duration.ofMinutes(1);
+
+    private final Supplier<Addresses> addresses;
+    private final Call<?> ping;
+    private final Host host;
+
+    /** The addresses that have responded at some time. */
+    private final Set<InetSocketAddress> responsive = ConcurrentHashMap.newKeySet();
+
+    /** The addresses whose last RPC failed. */
+    private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
+
+    private final Map<InetSocketAddress, Ping> pings = new ConcurrentHashMap<>();
+
+    /** The known addresses. No address is in two lists. */
+    record Addresses(
+            List<InetSocketAddress> managers, List<InetSocketAddress> entryPoints, List<InetSocketAddress> former) {}
+
+    interface Call<T> {
+        T to(InetSocketAddress manager) throws IOException;
+    }
+
+    private record Ping(InetSocketAddress address, CompletableFuture<Optional<IOException>> failure, long repeatAt) {}
+
+    ManagerSelector(Supplier<Addresses> addresses, Call<?> ping, Host host) {
+        this.addresses = addresses;
+        this.ping = ping;
+        this.host = host;
+    }
+
+    /** Tries each address at most once, until a manager responds. */
+    <T> T call(Call<T> call) throws IOException {
+        Addresses known = current();
+        List<InetSocketAddress> preferred = preferred(known);
+        List<InetSocketAddress> working =
+                preferred.stream().filter(this::isWorking).toList();
+        if (!working.isEmpty()) {
+            known.managers().stream().filter(this::isPingDue).forEach(this::startPing);
+        }
+        var reasons = new TreeSet<String>();
+        for (InetSocketAddress each : working) {
+            Optional<T> response = attempt(call, each, reasons);
+            if (response.isPresent()) {
+                return response.get();
+            }
+        }
+        List<InetSocketAddress> rest =
+                preferred.stream().filter(each -> !working.contains(each)).toList();
+        Optional<T> response = race(call, rest, reasons);
+        if (response.isEmpty()) {
+            response = race(call, known.former(), reasons);
+        }
+        return response.orElseThrow(() -> new IOException(
+                reasons.isEmpty()
+                        ? "no manager address is known: provide one with \"overlay-node swarm join MANAGER\""
+                        : "no manager responds: " + String.join(", ", reasons)));
+    }
+
+    /** Returns all addresses, with those that are known to work first. */
+    List<InetSocketAddress> candidates() {
+        Addresses known = current();
+        List<InetSocketAddress> ordered = preferred(known);
+        Set<InetSocketAddress> working =
+                Set.copyOf(ordered.stream().filter(this::isWorking).toList());
+        ordered.sort(Comparator.comparing(each -> !working.contains(each)));
+        ordered.addAll(known.former());
+        return ordered;
+    }
+
+    /** Records that a manager has responded at an address outside this class. */
+    void onResponse(InetSocketAddress address) {
+        responsive.add(address);
+        failing.remove(address);
+    }
+
+    private Addresses current() {
+        Addresses known = addresses.get();
+        List<InetSocketAddress> all = Stream.of(known.managers(), known.entryPoints(), known.former())
+                .flatMap(List::stream)
+                .toList();
+        responsive.retainAll(all);
+        failing.retainAll(all);
+        pings.keySet().retainAll(all);
+        return known;
+    }
+
+    private List<InetSocketAddress> preferred(Addresses known) {
+        var ordered = new ArrayList<>(known.managers());
+        Collections.shuffle(ordered, host.random());
+        ordered.addAll(known.entryPoints());
+        return ordered;
+    }
+
+    private boolean isWorking(InetSocketAddress address) {
+        return responsive.contains(address) && !failing.contains(address);
+    }
+
+    private boolean isPingDue(InetSocketAddress address) {
+        Ping last = pings.get(address);
+        return !responsive.contains(address) && (last == null || host.isExpired(last.repeatAt()));
+    }
+
+    private <T> Optional<T> race(Call<T> call, List<InetSocketAddress> candidates, Set<String> reasons)
+            throws IOException {
+        if (candidates.size() == 1) {
+            return attempt(call, candidates.getFirst(), reasons);
+        }
+        var finished = new LinkedBlockingQueue<Ping>();
+        for (InetSocketAddress each : candidates) {
+            Ping started = startPing(each);
+            var _ = started.failure().thenRun(() -> finished.add(started));
+        }
+        try {
+            for (int i = 0; i < candidates.size(); i++) {
+                Ping next = finished.take();
+                Optional<IOException> failure = next.failure().resultNow();
+                failure.ifPresent(e -> reasons.add(reason(next.address(), e)));
+                Optional<T> response = failure.isEmpty() ? attempt(call, next.address(), reasons) : Optional.empty();
+                if (response.isPresent()) {
+                    return response;
+                }
+            }
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /** Pings an address, unless a ping is in progress. */
+    private Ping startPing(InetSocketAddress address) {
+        return pings.compute(address, (_, last) -> {
+            if (last != null && !last.failure().isDone()) {
+                return last;
+            }
+            var started = new Ping(address, new CompletableFuture<>(), host.deadline(PING_INTERVAL));
+            Thread.ofVirtual().name("dunlin-ping").start(() -> started.failure().complete(sendPing(address)));
+            return started;
+        });
+    }
+
+    private Optional<IOException> sendPing(InetSocketAddress address) {
+        try {
+            var _ = ping.to(address);
+        } catch (RejectedException _) {
+            // The manager is there, and the call itself gets the reason.
+        } catch (IOException e) {
+            return Optional.of(e);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            return Optional.of(new IOException(e));
+        }
+        responsive.add(address);
+        return Optional.empty();
+    }
+
+    private <T> Optional<T> attempt(Call<T> call, InetSocketAddress address, Set<String> reasons) throws IOException {
+        try {
+            T response = call.to(address);
+            onResponse(address);
+            return Optional.of(response);
+        } catch (RejectedException e) {
+            throw e;
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e; // The node is closing, so no other manager is tried.
+            }
+            failing.add(address);
+            reasons.add(reason(address, e));
+            return Optional.empty();
+        }
+    }
+
+    private static String reason(InetSocketAddress manager, IOException failure) {
+        String address = manager.getHostString() + ":" + manager.getPort();
+        String text = failure.getMessage();
+        if (text == null) { // The manager closed the connection.
+            return address + " has no leader, or its replica is out of date";
+        }
+        return text.contains(address) ? text : address + " (" + text + ")";
+    }
+}
