@@ -3,6 +3,8 @@ package io.dunlin.node;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.PeerIdentity;
 import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.peers.ClusterMember;
@@ -19,6 +21,7 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     private final NodeContext node;
     private final ClusterMember member;
     private final @Nullable Managers managers;
+    private final PeerAuthenticator authenticator;
     private final DataPathKeys dataPath;
 
     /** Receives the security associations that are derived from the cluster's keys. */
@@ -37,6 +40,7 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
      */
     NodeKeyAdapter(NodeContext node, ClusterMember member, @Nullable Managers managers, DataPathKeys dataPath) {
         this.managers = managers;
+        this.authenticator = managers == null ? PeerAuthenticator.NONE : managers.authenticator();
         this.node = node;
         this.member = member;
         this.dataPath = dataPath;
@@ -48,12 +52,21 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
                 ? member.nodes()
                 : member.nodes().stream()
                         .filter(row -> !managers.isRemoved(row.owner()))
+                        // A node that cannot be authenticated would hold up every rotation.
+                        .filter(row -> !authenticator.identity(row.owner()).equals(PeerIdentity.UNKNOWN))
                         .toList();
     }
 
     @Override
+    public PeerAuthenticator authenticator() {
+        return authenticator;
+    }
+
+    @Override
     public boolean knowsAllNodes() {
-        return node.addresses().knowsCluster();
+        // One other node suffices: it reports the cluster's key if there is one. Nodes that start at the same time may
+        // generate two first keys, which costs one rotation and no packet.
+        return node.addresses().knowsCluster() || nodes().size() > 1;
     }
 
     @Override

@@ -42,6 +42,7 @@ final class AllocationCache {
     private long epoch;
 
     private boolean isPublished;
+    private Roster roster = Roster.EMPTY;
 
     /**
      * The names of the services that have tasks, keyed by network ID and then node ID. Computed lazily after each state
@@ -71,6 +72,12 @@ final class AllocationCache {
                 : Optional.empty();
     }
 
+    /** Returns the roster, which nodes receive together with their allocations. */
+    Roster roster(ClusterState state) {
+        advanceTo(state);
+        return roster;
+    }
+
     // Installing a snapshot replaces the state object and resets its change counter.
     @SuppressWarnings("ReferenceEquality")
     private void advanceTo(ClusterState state) {
@@ -81,6 +88,7 @@ final class AllocationCache {
         seenChanges = state.changes();
         epoch++;
         tasks = null;
+        roster = roster.update(state.nodes());
         isPublished = state.nodes().stream().allMatch(node -> node.role() != Role.MANAGER || node.level() >= LEVEL);
         byNetwork
                 .keySet()

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The state that the managers send to one node. This class is not a record, because a record's {@code toString} would
  * reveal the keys.
  * <pre>
- * index (8) │ view │ gossip keys │ optional: allocations
+ * index (8) │ view │ gossip keys │ optional: allocations │ optional, after allocations: roster
  * </pre>
  *
  * <p>Nodes of version 0.2.0 expect the message to end after the keys, so allocations are sent only to nodes that
@@ -32,13 +32,19 @@ public final class Assignments {
     private final NodeView view;
     private final List<byte[]> gossipKeys;
     private final Optional<List<NetworkAllocations>> allocations;
+    private final Optional<Roster> roster;
 
     Assignments(long index, NodeView view, List<byte[]> gossipKeys) {
-        this(index, view, gossipKeys, Optional.empty());
+        this(index, view, gossipKeys, Optional.empty(), Optional.empty());
     }
 
     private Assignments(
-            long index, NodeView view, List<byte[]> gossipKeys, Optional<List<NetworkAllocations>> allocations) {
+            long index,
+            NodeView view,
+            List<byte[]> gossipKeys,
+            Optional<List<NetworkAllocations>> allocations,
+            Optional<Roster> roster) {
+        this.roster = roster;
         this.index = index;
         this.view = view;
         this.gossipKeys = List.copyOf(gossipKeys);
@@ -46,7 +52,12 @@ public final class Assignments {
     }
 
     Assignments with(Optional<List<NetworkAllocations>> others) {
-        return new Assignments(index, view, gossipKeys, others);
+        return new Assignments(index, view, gossipKeys, others, Optional.empty());
+    }
+
+    /** Returns a copy with a roster, which is sent only together with allocations. */
+    Assignments with(Roster other) {
+        return new Assignments(index, view, gossipKeys, allocations, allocations.map(_ -> other));
     }
 
     /** Returns the Raft log index that these assignments reflect. */
@@ -71,23 +82,32 @@ public final class Assignments {
         return allocations;
     }
 
+    /** Returns the names and IDs of all nodes, or empty if any manager still runs version 0.2.0. */
+    public Optional<Roster> roster() {
+        return roster;
+    }
+
     /**
      * Returns a digest of these assignments. A manager uses the digest to determine whether a node is up to date, and
      * which parts the node is missing.
      */
     byte[] digest() {
-        return digest(view, allocations);
+        return digest(view, allocations, roster);
     }
 
     /**
-     * Returns the digest of the node's view, followed by the digests of the allocation shards. A version 0.2.0 manager
+     * Returns the digest of the node's view, followed by the digests of the allocation shards and of the roster. A version 0.2.0 manager
      * expects only the view digest, so it sees a mismatch and responds immediately, without allocations. The node then
      * discards its allocations, which would otherwise go stale.
      */
-    static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
+    static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations, Optional<Roster> roster) {
         var out = new ByteWriter().bytes(view.digest());
-        allocations.ifPresent(
-                all -> out.list(shards(all).stream().map(Shard::digest).toList(), Digest::write));
+        allocations.ifPresent(all -> out.list(
+                Stream.concat(
+                                shards(all).stream().map(Shard::digest),
+                                roster.stream().map(Roster::digest))
+                        .toList(),
+                Digest::write));
         return out.toBytes();
     }
 
@@ -133,6 +153,7 @@ public final class Assignments {
                 .byteArray(hasView ? new byte[0] : view.toBytes())
                 .list(gossipKeys, ByteWriter::byteArray);
         allocations.ifPresent(all -> out.list(all, (each, network) -> network.write(each, hasShards)));
+        roster.ifPresent(all -> all.write(out, hasShards));
         return out.toBytes();
     }
 
@@ -164,7 +185,9 @@ public final class Assignments {
         before.flatMap(Assignments::allocations)
                 .ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
         List<NetworkAllocations> allocations = in.list(each -> NetworkAllocations.read(each, known));
+        Optional<Roster> roster =
+                in.isAtEnd() ? Optional.empty() : Optional.of(Roster.read(in, before.flatMap(Assignments::roster)));
         in.requireEnd();
-        return new Assignments(index, view, keys, Optional.of(allocations));
+        return new Assignments(index, view, keys, Optional.of(allocations), roster);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -22,6 +23,11 @@ import java.util.function.UnaryOperator;
 public interface ClusterMember {
     /** Returns this node's ID. */
     String node();
+
+    /** Returns this node's current key, certificate and trusted root CAs; empty in a swarm without certificates. */
+    default Optional<Credentials> credentials() {
+        return Optional.empty();
+    }
 
     /** Returns this node's latest assignments; empty until the first ones arrive. */
     Optional<Assignments> assignments();

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
@@ -112,6 +113,11 @@ public final class Membership implements ClusterMember, Closeable {
     @Override
     public String node() {
         return worker.node();
+    }
+
+    @Override
+    public Optional<Credentials> credentials() {
+        return Optional.of(worker.credentials());
     }
 
     @Override

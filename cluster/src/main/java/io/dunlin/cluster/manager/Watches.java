@@ -43,6 +43,7 @@ final class Watches {
             NodeView known,
             boolean wantsAllocations,
             Optional<List<NetworkAllocations>> allocations,
+            Roster roster,
             CompletableFuture<Assignments> response) {}
 
     /**
@@ -70,10 +71,12 @@ final class Watches {
         NodeView unchanged = unchangedViews.remove(node);
         NodeView current = unchanged != null ? unchanged : Views.of(state, node);
         Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, current) : Optional.empty();
-        if (!Arrays.equals(known, Assignments.digest(current, allocations))) {
-            return CompletableFuture.completedFuture(assignments.apply(current).with(allocations));
+        Roster roster = cache.roster(state);
+        if (!Arrays.equals(known, Assignments.digest(current, allocations, Optional.of(roster)))) {
+            return CompletableFuture.completedFuture(
+                    assignments.apply(current).with(allocations).with(roster));
         }
-        var watch = new Watch(current, wantsAllocations, allocations, new CompletableFuture<>());
+        var watch = new Watch(current, wantsAllocations, allocations, roster, new CompletableFuture<>());
         Watch before = waiting.put(node, watch);
         if (before != null) {
             before.response().cancel(false); // The node is polling again because its connection broke.
@@ -118,7 +121,11 @@ final class Watches {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
             if (watch != null) {
-                watch.response().complete(assignments.apply(watch.known()).with(watch.allocations()));
+                watch.response()
+                        .complete(assignments
+                                .apply(watch.known())
+                                .with(watch.allocations())
+                                .with(watch.roster()));
             }
         }
     }
@@ -138,13 +145,16 @@ final class Watches {
             NodeView current = isAffected ? Views.of(state, each.getKey()) : watch.known();
             Optional<List<NetworkAllocations>> allocations =
                     watch.wantsAllocations() ? cache.of(state, current) : Optional.empty();
-            if (current.equals(watch.known()) && allocations.equals(watch.allocations())) {
+            Roster roster = cache.roster(state);
+            boolean hasRoster = allocations.isEmpty() || roster.equals(watch.roster());
+            if (current.equals(watch.known()) && allocations.equals(watch.allocations()) && hasRoster) {
                 return false;
             }
             if (!isAffected) {
                 unchangedViews.put(each.getKey(), current);
             }
-            return watch.response().complete(assignments.apply(current).with(allocations));
+            return watch.response()
+                    .complete(assignments.apply(current).with(allocations).with(roster));
         });
     }
 }

@@ -228,6 +228,10 @@ public final class Worker implements Closeable {
         return credentials.current().subject().node();
     }
 
+    Credentials credentials() {
+        return credentials.current();
+    }
+
     /** Returns this node's latest assignments; empty until the first ones arrive. */
     public Optional<Assignments> assignments() {
         return assignments;

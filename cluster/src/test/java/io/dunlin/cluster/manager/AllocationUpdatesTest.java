@@ -142,6 +142,39 @@ class AllocationUpdatesTest {
     }
 
     @Test
+    void theRosterFollowsJoinsUpgradesAndRemovalsInSmallUpdates() {
+        for (int i = 2; i < 300; i++) {
+            addWorker("w" + i);
+        }
+        var follower = new Follower("w2");
+        var laggard = new Follower("w3");
+        int everything = follower.lastUpdateBytes;
+
+        addWorker("late");
+        follower.catchUp();
+        assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", false));
+        assertThat(follower.lastUpdateBytes).isLessThan(everything / 5);
+
+        apply(new Command.SetLevel("late", ClusterState.NEWEST_LEVEL));
+        follower.catchUp();
+        assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", true));
+
+        for (int i = 10; i < 100; i++) { // more versions than the manager remembers, and fewer shards
+            apply(new Command.RemoveNode("w" + i, false));
+        }
+        follower.catchUp();
+        laggard.catchUp();
+        assertThat(rosterOf(laggard).find("name-w10")).isEmpty();
+        assertThat(rosterOf(laggard)).isEqualTo(rosterOf(follower));
+        assertThat(Assignments.read(laggard.news.orElseThrow().toBytes()).roster())
+                .contains(rosterOf(follower));
+    }
+
+    private static Roster rosterOf(Follower follower) {
+        return follower.news.orElseThrow().roster().orElseThrow();
+    }
+
+    @Test
     void aNodeOutsideTheNetworkIsNotWoken() {
         addWorker("outside");
         var follower = new Follower("outside");

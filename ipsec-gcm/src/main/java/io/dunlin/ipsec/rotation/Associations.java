@@ -87,10 +87,15 @@ final class Associations {
 
     /**
      * Returns the inbound security association for a cluster key and peer, creating it if necessary. Returns null if
-     * {@link #MAX_PER_KEY} is reached.
+     * there is no {@linkplain Peer#keyFor key for the peer}, or if {@link #MAX_PER_KEY} is reached.
      */
     @Nullable
-    InboundSa inbound(RingKey key, Incarnation peer) {
+    private InboundSa inbound(RingKey clusterKey, Peer from) {
+        Incarnation peer = from.incarnation();
+        RingKey key = from.keyFor(clusterKey);
+        if (peer == null || key == null) {
+            return null;
+        }
         PerKey perKey = byKey.computeIfAbsent(key.id(), _ -> new PerKey());
         InboundSa sa = perKey.inbound.get(peer);
         if (sa == null && perKey.inbound.size() < MAX_PER_KEY) {
@@ -105,7 +110,7 @@ final class Associations {
     }
 
     /** Returns the key IDs and SPIs of the inbound security associations to advertise to a peer. */
-    List<Offer> offers(KeyRing ring, Incarnation peer) {
+    List<Offer> offers(KeyRing ring, Peer peer) {
         var offers = new ArrayList<Offer>();
         for (RingKey key : ring.keys()) {
             InboundSa sa = inbound(key, peer);
@@ -121,18 +126,15 @@ final class Associations {
         var sending = new HashMap<String, OutboundSa>();
         var receiving = new HashMap<Spi, AssociationTable.Inbound>();
         for (Peer peer : peers) {
-            Incarnation incarnation = peer.incarnation();
-            if (incarnation != null) {
-                for (RingKey key : ring.keys()) {
-                    InboundSa sa = inbound(key, incarnation);
-                    if (sa != null) {
-                        receiving.put(sa.spi(), new AssociationTable.Inbound(peer.name(), sa));
-                    }
-                }
-                OutboundSa sa = selectOutbound(ring, peer);
+            for (RingKey key : ring.keys()) {
+                InboundSa sa = inbound(key, peer);
                 if (sa != null) {
-                    sending.put(peer.name(), sa);
+                    receiving.put(sa.spi(), new AssociationTable.Inbound(peer.name(), sa));
                 }
+            }
+            OutboundSa sa = selectOutbound(ring, peer);
+            if (sa != null) {
+                sending.put(peer.name(), sa);
             }
         }
         return new AssociationTable(sending, receiving);
@@ -143,7 +145,8 @@ final class Associations {
     OutboundSa selectOutbound(KeyRing ring, Peer peer) {
         Incarnation incarnation = peer.incarnation();
         KeyId id = peer.selectKey(ring);
-        RingKey key = id == null ? null : ring.key(id);
+        RingKey clusterKey = id == null ? null : ring.key(id);
+        RingKey key = clusterKey == null ? null : peer.keyFor(clusterKey);
         Spi spi = id == null ? null : peer.offered(id);
         if (incarnation == null || key == null || spi == null || !peer.isConfirmed()) {
             return null;

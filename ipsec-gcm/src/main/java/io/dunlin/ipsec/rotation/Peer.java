@@ -13,7 +13,18 @@ import org.jspecify.annotations.Nullable;
  * one sent to it.
  */
 final class Peer {
+    /**
+     * The retransmission delay while two nodes have no keys yet. A joining node's first messages are often lost, because
+     * the peer or the route to it is not known yet, and its traffic waits for them.
+     */
+    private static final long QUICK_RETRY_NANOS = 200_000_000;
+
+    /** The number of quick retransmissions, after which the configured interval applies. */
+    private static final int QUICK_RETRIES = 6;
+
     private final String name;
+    private final PairKeys pairKeys;
+    private final ExchangeInbox inbox = new ExchangeInbox();
 
     private boolean isAlive;
 
@@ -51,6 +62,7 @@ final class Peer {
     private long acknowledged;
     private long confirmedFrom;
     private long sentNanos;
+    private int transmissions;
     private boolean isUrgent;
 
     @Nullable
@@ -80,9 +92,14 @@ final class Peer {
      *
      * @param sequence the initial sequence number for status messages sent to the peer
      */
-    Peer(String name, long sequence) {
+    Peer(String name, long sequence, PairKeys pairKeys) {
         this.name = name;
         this.sequence = sequence;
+        this.pairKeys = pairKeys;
+    }
+
+    ExchangeInbox inbox() {
+        return inbox;
     }
 
     long sequence() {
@@ -202,7 +219,8 @@ final class Peer {
      * boot ID is current.
      */
     Status challenge(BootId ownBoot, BootId claims) {
-        return new Status(ownBoot, claims, sequence, unverifiedSequence, true, false, null, null, List.of());
+        // A challenge overwrites this node's state at the peer, so acknowledging it must not end the retransmissions.
+        return new Status(ownBoot, claims, sequence++, unverifiedSequence, true, false, null, null, List.of());
     }
 
     /** Discards the negotiated keys and SPIs, because this node or the peer has a new boot ID. */
@@ -214,10 +232,11 @@ final class Peer {
         requireConfirmation();
     }
 
+    /** Returns the SPI that the peer has offered for a key, or null if either node cannot use that key for the other. */
     @Nullable
     Spi offered(KeyId key) {
         for (Offer offer : offers) {
-            if (offer.key().equals(key)) {
+            if (offer.key().equals(key) && incarnation != null && pairKeys.protection(key, incarnation) != null) {
                 return offer.spi();
             }
         }
@@ -234,6 +253,30 @@ final class Peer {
 
     boolean sendingKey(KeyId key) {
         return key.equals(sendingKey);
+    }
+
+    // ------------------------------------------------------------------ pair keys
+
+    /** Returns the key from which the associations with the peer are derived, or null if there must be none yet. */
+    @Nullable
+    RingKey keyFor(RingKey clusterKey) {
+        return incarnation == null ? null : pairKeys.keyFor(clusterKey, incarnation);
+    }
+
+    /** Returns whether there is an outbound security association for the peer. */
+    boolean canSend() {
+        return outboundSa != null;
+    }
+
+    /** Returns how the key that was last selected for sending is protected, or null if it cannot be used. */
+    @Nullable
+    KeyProtection protection() {
+        return incarnation != null && selectedKey != null ? pairKeys.protection(selectedKey, incarnation) : null;
+    }
+
+    /** Returns whether the peer is refused its newest key, because it could not be authenticated. */
+    boolean isUnauthenticated() {
+        return inbox.isRejected() || incarnation != null && newest != null && pairKeys.isRefused(newest, incarnation);
     }
 
     // ------------------------------------------------------------------ sent status messages
@@ -305,11 +348,22 @@ final class Peer {
 
     /** Returns whether a status message must be sent or retransmitted to the peer. */
     boolean isDue(long nowNanos, long retryNanos) {
-        return isUrgent || acknowledged < sequence && nowNanos - sentNanos >= retryNanos;
+        return isUrgent || acknowledged < sequence && nowNanos - sentNanos >= retryDelay(transmissions, retryNanos);
+    }
+
+    /** Returns whether a status message must be sent without waiting for a retransmission. */
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    /** Returns how long to wait for an answer to a message that has been transmitted the given number of times. */
+    long retryDelay(int count, long retryNanos) {
+        return canSend() || count > QUICK_RETRIES ? retryNanos : Math.min(retryNanos, QUICK_RETRY_NANOS);
     }
 
     Status nextStatus(BootId ownBoot, Advertisement advertisement, long nowNanos) {
         sentNanos = nowNanos;
+        transmissions = isUrgent ? 1 : transmissions + 1;
         isUrgent = false;
         return new Status(
                 ownBoot,

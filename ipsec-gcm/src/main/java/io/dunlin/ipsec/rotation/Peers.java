@@ -2,8 +2,10 @@ package io.dunlin.ipsec.rotation;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -24,9 +26,19 @@ final class Peers implements Iterable<Peer> {
      */
     private long highestRemovedSequence;
 
+    private final PairKeys pairKeys;
+
+    Peers(PairKeys pairKeys) {
+        this.pairKeys = pairKeys;
+    }
+
+    int size() {
+        return byName.size();
+    }
+
     /** Marks the named peers as alive and all others as not alive. */
     void setAlive(Set<String> names) {
-        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, highestRemovedSequence)));
+        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, highestRemovedSequence, pairKeys)));
         byName.values().forEach(peer -> peer.setAlive(names.contains(peer.name())));
     }
 
@@ -91,6 +103,26 @@ final class Peers implements Iterable<Peer> {
     Optional<Peer> random(RandomGenerator random) {
         List<Peer> all = List.copyOf(participating());
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
+    }
+
+    /** Returns how the keys are protected for each peer that has an outbound association in the table. */
+    Map<String, KeyProtection> protection(AssociationTable table) {
+        var all = new HashMap<String, KeyProtection>();
+        for (Peer peer : this) {
+            KeyProtection protection = peer.protection();
+            if (protection != null && table.outbound().containsKey(peer.name())) {
+                all.put(peer.name(), protection);
+            }
+        }
+        return Map.copyOf(all);
+    }
+
+    /** Returns the names of the live peers for which a key is refused, because they could not be authenticated. */
+    List<String> unauthenticated() {
+        return participating().stream()
+                .filter(Peer::isUnauthenticated)
+                .map(Peer::name)
+                .toList();
     }
 
     boolean allOffer(KeyId key) {

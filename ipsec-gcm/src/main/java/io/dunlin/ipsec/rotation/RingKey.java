@@ -6,8 +6,12 @@ import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.SaKey;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
+import javax.crypto.KDF;
+import javax.crypto.spec.HKDFParameterSpec;
 
 /**
  * A cluster key in the {@link KeyRing}. It is never used to encrypt packets directly, but to derive the key for each
@@ -16,6 +20,8 @@ import java.util.random.RandomGenerator;
 public final class RingKey implements AutoCloseable {
     static final int AES_128_LENGTH = 16;
     static final int AES_256_LENGTH = 32;
+
+    private static final byte[] PAIR_CONTEXT = "dunlin pair 1".getBytes(StandardCharsets.UTF_8);
 
     private final KeyId id;
     private final Arena arena = Arena.ofShared();
@@ -89,6 +95,29 @@ public final class RingKey implements AutoCloseable {
             return KeyDerivation.derive(bytes, id.epoch(), purpose);
         } finally {
             Arrays.fill(bytes, (byte) 0);
+        }
+    }
+
+    /**
+     * Derives a pair key, which takes the place of this key between two nodes. It has the same ID and length.
+     *
+     * @param secret the secret of their key exchange, which this method wipes
+     * @param transcript the digest of the exchange
+     */
+    RingKey mix(byte[] secret, byte[] transcript) {
+        byte[] bytes = copy();
+        try {
+            var parameters = HKDFParameterSpec.ofExtract()
+                    .addSalt(PAIR_CONTEXT)
+                    .addIKM(secret)
+                    .addIKM(bytes)
+                    .thenExpand(transcript, bytes.length);
+            return new RingKey(id, KDF.getInstance("HKDF-SHA256").deriveData(parameters));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not provide HKDF", e);
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+            Arrays.fill(secret, (byte) 0);
         }
     }
 

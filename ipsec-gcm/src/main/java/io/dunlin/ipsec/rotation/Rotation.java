@@ -1,9 +1,12 @@
 package io.dunlin.ipsec.rotation;
 
 import io.dunlin.ipsec.OutboundSa;
+import io.dunlin.ipsec.exchange.Fragments;
+import io.dunlin.ipsec.exchange.HybridKem;
 import io.dunlin.ipsec.rotation.RotationMessage.Fetch;
 import io.dunlin.ipsec.rotation.RotationMessage.Grant;
 import io.dunlin.ipsec.rotation.RotationMessage.Status;
+import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The per-node state machine for rotating the cluster key. A key rotation has four steps:
@@ -29,6 +33,9 @@ import java.util.random.RandomGenerator;
  * <p>Each node performs these steps independently, based on each peer's latest status; the leader only generates the
  * key. Any node, including the leader, may therefore fail at any time. A rotation does not wait for dead nodes. A node
  * that recovers fetches the newest key, and cannot send until it receives offers.
+ *
+ * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and mix its
+ * secret into their associations. The secret is wiped together with the cluster key.
  *
  * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
  * milliseconds since the epoch.
@@ -50,13 +57,20 @@ public final class Rotation implements AutoCloseable {
     private final Outlet outlet;
     private final String name;
 
-    private final Peers peers = new Peers();
+    private final PeerAuthenticator authenticator;
+    private final PairKeys pairKeys;
+    private final Peers peers;
+
+    /** Null if this node takes no part in key exchanges. */
+    private final @Nullable KeyExchanges exchanges;
+
     private final Map<KeyId, Long> unusedSince = new HashMap<>();
     private List<Member> members = List.of();
     private KeyRing ring;
     private Associations associations;
     private final Set<Peer> pendingPeers = new LinkedHashSet<>();
     private AssociationTable table = AssociationTable.EMPTY;
+    private Map<String, KeyProtection> protection = Map.of();
     private boolean isTableStale;
 
     /**
@@ -79,9 +93,10 @@ public final class Rotation implements AutoCloseable {
     private boolean isRotationRequested;
     private boolean wantsRotation;
     private long malformed;
+    private long identityRevision;
 
     /**
-     * Creates the key rotation state machine for this node.
+     * Creates a state machine without key exchanges, which derives all security associations from the cluster key alone.
      *
      * @param name the name of this node
      * @param boot the current boot ID of this node
@@ -96,14 +111,54 @@ public final class Rotation implements AutoCloseable {
             LeaderRule rule,
             RandomGenerator random,
             Outlet outlet) {
+        this(name, boot, ring, config, rule, random, outlet, null, PeerAuthenticator.NONE);
+    }
+
+    /**
+     * Creates a state machine that runs a key exchange with every peer that supports it.
+     *
+     * @param authenticator signs and verifies the exchanges; {@link PeerAuthenticator#NONE} if there are no certificates
+     */
+    public Rotation(
+            String name,
+            BootId boot,
+            KeyRing ring,
+            RotationConfig config,
+            LeaderRule rule,
+            SecureRandom random,
+            Outlet outlet,
+            PeerAuthenticator authenticator) {
+        this(name, boot, ring, config, rule, random, outlet, new HybridKem(random), authenticator);
+    }
+
+    private Rotation(
+            String name,
+            BootId boot,
+            KeyRing ring,
+            RotationConfig config,
+            LeaderRule rule,
+            RandomGenerator random,
+            Outlet outlet,
+            @Nullable HybridKem kem,
+            PeerAuthenticator authenticator) {
         this.name = name;
         this.ring = ring;
         this.config = config;
         this.rule = rule;
         this.random = random;
         this.outlet = outlet;
-        this.associations =
-                new Associations(new Incarnation(name, boot), HARD_LIMIT * config.packetLimit(), random.nextInt());
+        this.authenticator = authenticator;
+        this.pairKeys = new PairKeys(kem != null, authenticator);
+        this.peers = new Peers(pairKeys);
+        long retry = config.retry().toNanos();
+        this.exchanges =
+                kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, outlet, retry);
+        this.associations = new Associations(
+                new Incarnation(name, marked(boot)), HARD_LIMIT * config.packetLimit(), random.nextInt());
+    }
+
+    private BootId marked(BootId boot) {
+        return exchanges == null ? boot : boot.withKeyExchange();
     }
 
     // ------------------------------------------------------------------ inputs
@@ -157,7 +212,8 @@ public final class Rotation implements AutoCloseable {
      * this before encrypting any further packet.
      */
     public void beginAnew(BootId boot, long nowNanos) {
-        associations = associations.nextIncarnation(boot, nowNanos);
+        associations = associations.nextIncarnation(marked(boot), nowNanos);
+        pairKeys.retireAll();
         leaderEligibleNanos = nowNanos + config.grace().toNanos();
         peers.forEach(Peer::resetNegotiation);
         isTableStale = true;
@@ -178,10 +234,19 @@ public final class Rotation implements AutoCloseable {
             return;
         }
         try {
+            if (exchanges != null && Fragments.isFragment(message)) {
+                if (peer.inbox().add(message)) {
+                    pendingPeers.add(peer);
+                }
+                return;
+            }
             switch (RotationCodec.decode(message)) {
                 case Status status -> applyStatus(peer, status);
                 case Fetch() -> sendNewestKey(peer);
-                case Grant(RingKey key, long due) -> install(key, due, nowNanos);
+                case Grant(RingKey key, long due) -> {
+                    install(key, due, nowNanos);
+                    pendingPeers.add(peer); // the key exchanges start when this batch is settled
+                }
             }
         } catch (MalformedMessageException e) {
             malformed++;
@@ -194,10 +259,11 @@ public final class Rotation implements AutoCloseable {
             return;
         }
         fetch(nowNanos);
+        pendingPeers.addAll(exchangeKeys(false, nowNanos));
         pendingPeers.forEach(this::refresh);
         publish();
         for (Peer peer : pendingPeers) {
-            if (peer.isDue(nowNanos, Long.MAX_VALUE)) {
+            if (peer.isUrgent()) {
                 sendStatus(peer, refresh(peer), nowNanos);
             }
         }
@@ -215,6 +281,8 @@ public final class Rotation implements AutoCloseable {
             generateKey(wallMillis, nowNanos);
         }
         fetch(nowNanos);
+        detectNewIdentities();
+        exchangeKeys(true, nowNanos).forEach(this::refresh);
         promote();
         retire(nowNanos);
         associations.wipe(nowNanos, config.grace().toNanos());
@@ -248,6 +316,19 @@ public final class Rotation implements AutoCloseable {
         return peers.lagging(ring);
     }
 
+    /** Returns how the keys are protected for each peer that this node can send to. */
+    public Map<String, KeyProtection> protection() {
+        return protection;
+    }
+
+    /**
+     * Returns the names of the live peers that are refused a key: their key exchange is invalid, or it lacks a valid
+     * signature that their {@link PeerIdentity} requires.
+     */
+    public List<String> unauthenticated() {
+        return peers.unauthenticated();
+    }
+
     /**
      * Returns whether this machine is known to have been restored from a snapshot. A restore is detected when a peer
      * acknowledges a status message that this node has not sent yet. The caller must then call {@link #beginAnew}
@@ -271,6 +352,7 @@ public final class Rotation implements AutoCloseable {
         outlet.publish(table);
         associations.retireAll(0);
         associations.wipe(0, 0);
+        pairKeys.retireAll();
         ring.close();
     }
 
@@ -320,6 +402,25 @@ public final class Rotation implements AutoCloseable {
         sendDueStatuses(nowNanos);
     }
 
+    /** Advances the key exchanges, and returns the peers with a new pair key. */
+    private List<Peer> exchangeKeys(boolean isTick, long nowNanos) {
+        List<Peer> completed = exchanges == null
+                ? List.of()
+                : exchanges.advance(associations.self().boot(), ring, isTick, nowNanos);
+        isTableStale |= !completed.isEmpty();
+        return completed;
+    }
+
+    /** A peer whose identity has changed may gain or lose its security associations. */
+    private void detectNewIdentities() {
+        long revision = authenticator.revision();
+        if (revision != identityRevision) {
+            identityRevision = revision;
+            areAdvertisementsStale = true;
+            isTableStale = true;
+        }
+    }
+
     private void promote() {
         KeyId latest = null;
         for (RingKey key : ring.keys()) {
@@ -345,6 +446,7 @@ public final class Rotation implements AutoCloseable {
                     >= config.grace().toNanos()) {
                 unusedSince.remove(key.id());
                 associations.retire(key.id(), nowNanos);
+                pairKeys.retire(key.id());
                 change(ring.retire(key.id()));
             }
         }
@@ -456,7 +558,7 @@ public final class Rotation implements AutoCloseable {
                 wantsRotation,
                 ring.newest(),
                 peer.selectKey(ring),
-                incarnation == null ? List.of() : associations.offers(ring, incarnation));
+                associations.offers(ring, peer));
         peer.setAdvertisement(advertisement);
         isTableStale |= peer.updateTableEntry(associations.selectOutbound(ring, peer));
         return advertisement;
@@ -486,6 +588,7 @@ public final class Rotation implements AutoCloseable {
         }
         isTableStale = false;
         AssociationTable next = associations.table(ring, peers);
+        protection = peers.protection(next);
         if (!next.equals(table)) {
             table = next;
             outlet.publish(next);

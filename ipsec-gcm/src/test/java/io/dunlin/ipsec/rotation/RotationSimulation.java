@@ -6,8 +6,10 @@ import io.dunlin.testkit.VirtualTime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -45,7 +47,23 @@ final class RotationSimulation {
     static final double STORM = 0.9;
     static final int RECORDED = 256;
 
+    /** The versions that the nodes run. */
+    enum Versions {
+        /** No node supports key exchanges, as in versions 0.1.0 and 0.2.0. */
+        OLD,
+        /** Each start of a node may be an upgrade or a downgrade. There are no certificates. */
+        MIXED,
+        /** All nodes sign their key exchanges. */
+        SIGNED
+    }
+
     final long seed;
+    final Versions versions;
+    final TestAuthority authority = new TestAuthority();
+
+    /** The number of packets sent under each kind of protection. */
+    final Map<KeyProtection, Long> sentByProtection = new EnumMap<>(KeyProtection.class);
+
     final SplittableRandom random;
     private final VirtualTime time = new VirtualTime();
     final NonceOracle oracle = new NonceOracle(jdk());
@@ -66,11 +84,13 @@ final class RotationSimulation {
 
     record Recorded(SimulatedNode to, ByteBuffer packet) {}
 
-    RotationSimulation(long seed, int size) {
+    RotationSimulation(long seed, int size, Versions versions) {
+        this.versions = versions;
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         for (int i = 0; i < size; i++) {
             nodes.add(new SimulatedNode(this, "node-" + i, i, size));
+            authority.admit("node-" + i, true);
         }
     }
 

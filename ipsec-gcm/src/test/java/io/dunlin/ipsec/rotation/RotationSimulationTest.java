@@ -2,6 +2,8 @@ package io.dunlin.ipsec.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.ipsec.rotation.RotationSimulation.Versions;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,20 +17,34 @@ class RotationSimulationTest {
     @ParameterizedTest
     @CsvSource({"1, 3, 70", "2, 4, 60", "3, 5, 40", "4, 8, 30"})
     void losesNothingThroughTwoHundredRotations(long seed, int nodes, int rotations) {
-        holds(seed, nodes, rotations);
+        assertThat(holds(seed, nodes, rotations, Versions.OLD)).containsExactly(KeyProtection.SHARED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 3, 70", "6, 5, 40"})
+    void losesNothingWithSignedKeyExchanges(long seed, int nodes, int rotations) {
+        assertThat(holds(seed, nodes, rotations, Versions.SIGNED)).containsExactly(KeyProtection.SIGNED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 3, 60", "10, 5, 30"})
+    void losesNothingThroughUpgradesAndDowngrades(long seed, int nodes, int rotations) {
+        assertThat(holds(seed, nodes, rotations, Versions.MIXED))
+                .containsExactly(KeyProtection.SHARED, KeyProtection.PAIRWISE);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "dunlin.long", matches = "true", disabledReason = "takes minutes: -Plong")
     void losesNothingInLargerClustersAndWithManySeeds() {
         for (long seed = 100; seed < 130; seed++) {
-            holds(seed, 3 + (int) (seed % 10), 200);
+            holds(seed, 3 + (int) (seed % 10), 200, seed % 2 == 0 ? Versions.SIGNED : Versions.MIXED);
         }
-        holds(1000, 30, 200);
+        holds(1000, 30, 200, Versions.OLD);
     }
 
-    private static void holds(long seed, int nodes, int rotations) {
-        var simulation = new RotationSimulation(seed, nodes);
+    /** Runs a simulation, and returns the kinds of protection under which packets were sent. */
+    private static Set<KeyProtection> holds(long seed, int nodes, int rotations, Versions versions) {
+        var simulation = new RotationSimulation(seed, nodes, versions);
         simulation.run(rotations);
         assertThat(simulation.faults()).as(simulation.toString()).isEmpty();
         // Check that the run was meaningful: faults occurred, and most packets still got through.
@@ -37,5 +53,6 @@ class RotationSimulationTest {
                 .as(simulation.toString())
                 .isLessThan(simulation.opened / 2);
         assertThat(simulation.disasters).as(simulation.toString()).isGreaterThan(rotations / 2);
+        return simulation.sentByProtection.keySet();
     }
 }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -85,14 +86,19 @@ final class SimulatedNode implements Outlet {
         Arrays.fill(failedAt, world.now());
         Arrays.fill(couldSend, false);
         view = List.of();
-        rotation = new Rotation(
+        PeerAuthenticator authenticator = switch (world.versions) {
+            case OLD -> null;
+            case MIXED -> world.random.nextInt(3) == 0 ? null : PeerAuthenticator.NONE;
+            case SIGNED -> world.authority.of(name);
+        };
+        rotation = TestRotations.create(
                 name,
                 BootId.random(world.random),
                 ring,
                 RotationSimulation.CONFIG,
-                LeaderRule.LONGEST_LIVED,
                 world.random.split(),
-                this);
+                this,
+                authenticator);
     }
 
     void crash(long downtime, boolean losesDisk) {
@@ -241,6 +247,8 @@ final class SimulatedNode implements Outlet {
             return;
         }
         couldSend[to.index] = true;
+        KeyProtection protection = Objects.requireNonNull(rotation).protection().get(to.name);
+        world.sentByProtection.merge(Objects.requireNonNull(protection), 1L, Long::sum);
         if (world.recorded.size() < RotationSimulation.RECORDED) {
             world.recorded.add(new RotationSimulation.Recorded(to, ByteBuffer.wrap(packet)));
         } else {

@@ -17,6 +17,7 @@ import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.LeaderRule;
 import io.dunlin.ipsec.rotation.Member;
 import io.dunlin.ipsec.rotation.Outlet;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.ipsec.rotation.Rotation;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.KeysStatus;
@@ -26,6 +27,7 @@ import io.dunlin.node.background.FileWarning;
 import io.dunlin.node.background.RareEvents;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +43,6 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +91,9 @@ public final class ClusterKeys {
         @Nullable
         IpAddress vtepOf(String name);
 
+        /** Returns the signer and verifier of key exchanges. */
+        PeerAuthenticator authenticator();
+
         /** Sends an encrypted message to a member. The message may be lost. */
         void send(String name, Bytes message);
 
@@ -113,11 +117,12 @@ public final class ClusterKeys {
     private final Node node;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
-    private final RandomGenerator random;
+    private final SecureRandom random;
     private final ErrorLog errors;
     private final Agent<KeyMessage> agent;
     private final @Nullable KeyRingFile file;
     private final Rotation rotation;
+    private final RefusedPeers refusals;
     private final AtomicBoolean isTickPending = new AtomicBoolean();
 
     // Confined to the agent's thread.
@@ -147,7 +152,7 @@ public final class ClusterKeys {
             Node node,
             LongSupplier nanoClock,
             LongSupplier wallClock,
-            RandomGenerator random,
+            SecureRandom random,
             ErrorLog errors,
             ScheduledThreadPoolExecutor thread)
             throws IOException {
@@ -157,6 +162,7 @@ public final class ClusterKeys {
         this.wallClock = wallClock;
         this.random = random;
         this.errors = errors;
+        this.refusals = new RefusedPeers(name);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
             FileWarning.warnIfForeignOwner(
@@ -173,7 +179,8 @@ public final class ClusterKeys {
                 config.rotation(),
                 LeaderRule.LONGEST_LIVED,
                 random,
-                new RotationEffects());
+                new RotationEffects(),
+                node.authenticator());
         this.agent = new Agent<>("keys", thread, this::receive, this::settle, errors);
     }
 
@@ -210,6 +217,9 @@ public final class ClusterKeys {
 
     private void settle() {
         rotation.settle(nanoClock.getAsLong());
+        if (rotation.ring().isEmpty()) { // the leader may have just heard the last report that the first key waits for
+            rotation.tick(nanoClock.getAsLong(), wallClock.getAsLong());
+        }
         updateStatus();
     }
 
@@ -243,7 +253,7 @@ public final class ClusterKeys {
             return Optional.of("the first keys of encrypted networks");
         }
         List<String> peers = peersWithoutKeys;
-        return peers.isEmpty() ? Optional.empty() : Optional.of("key agreement with " + String.join(", ", peers));
+        return peers.isEmpty() ? Optional.empty() : Optional.of("key agreement with " + refusals.describe(peers));
     }
 
     private void tick() {
@@ -269,6 +279,8 @@ public final class ClusterKeys {
                 .map(Member::name)
                 .filter(each -> !each.equals(name) && !table.outbound().containsKey(each) && node.vtepOf(each) != null)
                 .toList();
+        protection = rotation.protection();
+        refusals.update(rotation.unauthenticated());
         KeyRing ring = rotation.ring();
         KeyId newest = ring.newest();
         long epoch = newest == null ? 0 : newest.epoch();
@@ -410,9 +422,6 @@ public final class ClusterKeys {
         @Override
         public void publish(AssociationTable next) {
             table = next;
-            var shared = new HashMap<String, KeyProtection>();
-            next.outbound().keySet().forEach(peer -> shared.put(peer, KeyProtection.SHARED));
-            protection = Map.copyOf(shared);
             installAssociations();
         }
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * magic "dk" (2) │ version (1) │ sender: length (1), name │ receiver: length (1), name │ content
  * </pre>
  *
- * @param from the sender's name, which is not authenticated. Any cluster member could forge it, but all members have
- *     the cluster's keys anyway
+ * @param from the sender's name, which is not authenticated. Any cluster member could forge it, so a swarm's
+ *     nodes sign their key exchanges
  * @param to the recipient
  * @param content a message of {@link io.dunlin.ipsec.rotation.Rotation}
  */
@@ -25,7 +25,7 @@ public record KeyMessage(String from, String to, Bytes content) {
     private static final int MAX_NAME = 255;
 
     /**
-     * The maximum message length in bytes, several times that of the longest valid message. The limit bounds memory
+     * The maximum message length in bytes, about twice that of the longest valid message. The limit bounds memory
      * use, because thousands of messages may be queued and a gossip stream can deliver messages of up to 20 MiB.
      */
     private static final int MAX_LENGTH = 2048;

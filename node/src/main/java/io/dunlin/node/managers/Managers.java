@@ -1,6 +1,7 @@
 package io.dunlin.node.managers;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -34,6 +35,11 @@ public interface Managers {
 
     /** Returns whether a node has been removed from the swarm, and so must not receive new keys. */
     boolean isRemoved(String node);
+
+    /** Returns the signer and verifier of the node's key exchanges. */
+    default PeerAuthenticator authenticator() {
+        return PeerAuthenticator.NONE;
+    }
 
     /**
      * Registers a callback for key rotation requests. The callback runs when the swarm requires an immediate rotation

@@ -7,12 +7,14 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.SecurityAssociations.Inbound;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -43,6 +44,7 @@ class ClusterKeysTest {
 
     private final Map<String, TestNode> nodes = new TreeMap<>();
     private final Queue<Runnable> messages = new ArrayDeque<>();
+    private PeerAuthenticator authenticator = PeerAuthenticator.NONE;
     private long nowNanos = 1;
     private long wallMillis = 1_700_000_000_000L;
 
@@ -84,14 +86,7 @@ class ClusterKeysTest {
             this.name = name;
             this.errors = new ErrorLog(name);
             this.keys = new ClusterKeys(
-                    name,
-                    config,
-                    this,
-                    () -> nowNanos,
-                    () -> wallMillis,
-                    new SplittableRandom(name.hashCode()),
-                    errors,
-                    thread);
+                    name, config, this, () -> nowNanos, () -> wallMillis, new SecureRandom(), errors, thread);
             keys.start();
         }
 
@@ -101,6 +96,11 @@ class ClusterKeysTest {
                     .filter(each -> !failed.contains(each.name) && !left.contains(each.name))
                     .map(each -> new Row("nodes", each.name, Bytes.EMPTY, each.name, 1, 1))
                     .toList();
+        }
+
+        @Override
+        public PeerAuthenticator authenticator() {
+            return authenticator;
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.managers.Allocations;
@@ -70,6 +71,11 @@ public final class SwarmManagers implements Managers {
                 .assignments()
                 .filter(assignments -> assignments.view().removed().contains(node))
                 .isPresent();
+    }
+
+    @Override
+    public PeerAuthenticator authenticator() {
+        return new SwarmAuthenticator(membership, host.random());
     }
 
     @Override

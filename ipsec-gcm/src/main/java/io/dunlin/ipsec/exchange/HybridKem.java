@@ -1,0 +1,193 @@
+package io.dunlin.ipsec.exchange;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.NamedParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Arrays;
+import java.util.HexFormat;
+import javax.crypto.DecapsulateException;
+import javax.crypto.KEM;
+import javax.crypto.KeyAgreement;
+import javax.security.auth.DestroyFailedException;
+
+/**
+ * An ephemeral key exchange that combines ML-KEM-768 (FIPS 203) with X25519 (RFC 7748). Its secret stays confidential
+ * as long as either algorithm is unbroken. The layout is that of X25519MLKEM768 in TLS:
+ * <pre>
+ * initiator's share: ML-KEM encapsulation key (1184) │ X25519 public key (32)
+ * responder's share: ML-KEM ciphertext (1088)        │ X25519 public key (32)
+ * secret:            ML-KEM shared secret (32)       │ X25519 shared secret (32)
+ * </pre>
+ *
+ * <p>The secret is not a key: the caller must pass it through a key derivation function, together with both shares.
+ * Thread-safe.
+ */
+public final class HybridKem {
+    private static final int X25519_LENGTH = 32;
+    private static final int ENCAPSULATION_KEY_LENGTH = 1184;
+    private static final int CIPHERTEXT_LENGTH = 1088;
+
+    public static final int INITIATOR_SHARE_LENGTH = ENCAPSULATION_KEY_LENGTH + X25519_LENGTH;
+    public static final int RESPONDER_SHARE_LENGTH = CIPHERTEXT_LENGTH + X25519_LENGTH;
+
+    private static final String ML_KEM = "ML-KEM";
+    private static final String X25519 = "X25519";
+
+    // The JDK imports a public key as a SubjectPublicKeyInfo, which is one of these DER headers and the raw key.
+    private static final String ML_KEM_HEADER = "308204b2300b0609608648016503040402038204a100";
+    private static final String X25519_HEADER = "302a300506032b656e032100";
+
+    private final SecureRandom random;
+
+    public HybridKem(SecureRandom random) {
+        this.random = random;
+    }
+
+    /** The initiator's private keys for one exchange. */
+    public static final class Initiator implements AutoCloseable {
+        private final KeyPair mlKem;
+        private final KeyPair x25519;
+
+        private Initiator(KeyPair mlKem, KeyPair x25519) {
+            this.mlKem = mlKem;
+            this.x25519 = x25519;
+        }
+
+        public byte[] share() {
+            return concat(raw(mlKem.getPublic(), ENCAPSULATION_KEY_LENGTH), raw(x25519.getPublic(), X25519_LENGTH));
+        }
+
+        /**
+         * Computes the secret, which the caller must wipe.
+         *
+         * @throws InvalidKeyException if the responder's share is invalid
+         */
+        public byte[] finish(byte[] responderShare) throws InvalidKeyException {
+            checkLength(responderShare, RESPONDER_SHARE_LENGTH);
+            try {
+                byte[] classical = agree(x25519.getPrivate(), responderShare);
+                byte[] postQuantum = KEM.getInstance(ML_KEM)
+                        .newDecapsulator(mlKem.getPrivate())
+                        .decapsulate(Arrays.copyOf(responderShare, CIPHERTEXT_LENGTH))
+                        .getEncoded();
+                return combine(postQuantum, classical);
+            } catch (InvalidKeyException | InvalidKeySpecException | DecapsulateException e) {
+                throw new InvalidKeyException("invalid key share", e);
+            } catch (GeneralSecurityException e) {
+                throw unavailable(e);
+            }
+        }
+
+        /** Wipes the ML-KEM private key. The JDK cannot wipe an X25519 key, which is left to the garbage collector. */
+        @Override
+        public void close() {
+            try {
+                mlKem.getPrivate().destroy();
+            } catch (DestroyFailedException e) {
+                // Another provider's key may not support this. It is then left to the garbage collector as well.
+            }
+        }
+    }
+
+    /**
+     * The result of the responder's step.
+     *
+     * @param secret the secret, which the caller must wipe
+     */
+    @SuppressWarnings("ArrayRecordComponent") // the arrays are handed over, and never compared
+    public record Response(byte[] share, byte[] secret) {}
+
+    /** Generates the initiator's keys. */
+    public Initiator initiate() {
+        try {
+            return new Initiator(
+                    generate(ML_KEM, NamedParameterSpec.ML_KEM_768), generate(X25519, NamedParameterSpec.X25519));
+        } catch (GeneralSecurityException e) {
+            throw unavailable(e);
+        }
+    }
+
+    /**
+     * Computes the responder's share and the secret.
+     *
+     * @throws InvalidKeyException if the initiator's share is invalid
+     */
+    public Response respond(byte[] initiatorShare) throws InvalidKeyException {
+        checkLength(initiatorShare, INITIATOR_SHARE_LENGTH);
+        try {
+            PublicKey key = publicKey(ML_KEM, ML_KEM_HEADER, Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH));
+            KEM.Encapsulator encapsulator = KEM.getInstance(ML_KEM).newEncapsulator(key, random);
+            KeyPair own = generate(X25519, NamedParameterSpec.X25519);
+            byte[] classical = agree(own.getPrivate(), initiatorShare);
+            KEM.Encapsulated encapsulated = encapsulator.encapsulate();
+            return new Response(
+                    concat(encapsulated.encapsulation(), raw(own.getPublic(), X25519_LENGTH)),
+                    combine(encapsulated.key().getEncoded(), classical));
+        } catch (InvalidKeyException | InvalidKeySpecException e) {
+            throw new InvalidKeyException("invalid key share", e);
+        } catch (GeneralSecurityException e) {
+            throw unavailable(e);
+        }
+    }
+
+    private KeyPair generate(String algorithm, NamedParameterSpec parameters) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(parameters, random);
+        return generator.generateKeyPair();
+    }
+
+    /** Runs X25519 with the public key at the end of a share. The JDK rejects a point of small order. */
+    private static byte[] agree(PrivateKey own, byte[] share) throws GeneralSecurityException {
+        KeyAgreement agreement = KeyAgreement.getInstance(X25519);
+        agreement.init(own);
+        agreement.doPhase(publicKey(X25519, X25519_HEADER, tail(share, X25519_LENGTH)), true);
+        return agreement.generateSecret();
+    }
+
+    private static PublicKey publicKey(String algorithm, String header, byte[] raw) throws GeneralSecurityException {
+        return KeyFactory.getInstance(algorithm)
+                .generatePublic(new X509EncodedKeySpec(concat(HexFormat.of().parseHex(header), raw)));
+    }
+
+    private static byte[] raw(PublicKey key, int length) {
+        return tail(key.getEncoded(), length);
+    }
+
+    private static byte[] tail(byte[] bytes, int length) {
+        return Arrays.copyOfRange(bytes, bytes.length - length, bytes.length);
+    }
+
+    /** Concatenates two secrets, and wipes them. */
+    private static byte[] combine(byte[] postQuantum, byte[] classical) {
+        byte[] secret = concat(postQuantum, classical);
+        Arrays.fill(postQuantum, (byte) 0);
+        Arrays.fill(classical, (byte) 0);
+        return secret;
+    }
+
+    private static byte[] concat(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
+    }
+
+    private static void checkLength(byte[] share, int expected) throws InvalidKeyException {
+        if (share.length != expected) {
+            throw new InvalidKeyException("invalid key share of " + share.length + " bytes: expected " + expected);
+        }
+    }
+
+    private static IllegalStateException unavailable(GeneralSecurityException cause) {
+        return new IllegalStateException("this JDK does not provide X25519 and ML-KEM-768", cause);
+    }
+}

@@ -1,0 +1,90 @@
+package io.dunlin.ipsec.rotation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dunlin.ipsec.KeyDerivation;
+import io.dunlin.ipsec.exchange.HybridKem;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * One of the two messages of a key exchange, before fragmentation. It contains no secret. Numbers are big-endian.
+ * <pre>
+ * type (1): 1 = request, 2 = reply │ from (16) │ to (16) │ key id (16) │ share (1216 or 1120) │ proof (0 to 2048)
+ * </pre>
+ *
+ * @param from the sender's boot ID
+ * @param to the receiver's boot ID
+ * @param key the cluster key that the exchange belongs to
+ * @param share the sender's {@link HybridKem} share
+ * @param proof the result of {@link PeerAuthenticator#sign} for the {@linkplain #transcript transcript}
+ */
+@SuppressWarnings("ArrayRecordComponent") // the arrays are never modified, and messages are never compared
+record ExchangeMessage(boolean isReply, BootId from, BootId to, KeyId key, byte[] share, byte[] proof) {
+    private static final byte REQUEST = 1;
+    private static final byte REPLY = 2;
+    private static final int HEADER = 1 + 2 * KeyDerivation.BOOT_ID_LENGTH + 2 * Long.BYTES;
+    private static final byte[] CONTEXT = "dunlin key exchange 1".getBytes(UTF_8);
+
+    ExchangeMessage withProof(byte[] other) {
+        return new ExchangeMessage(isReply, from, to, key, share, other);
+    }
+
+    /**
+     * Returns the SHA-256 digest that the sender signs. It covers both names, and the whole message except its proof.
+     *
+     * @param previous for a reply, the transcript of the request; empty for a request
+     */
+    byte[] transcript(String sender, String receiver, byte[] previous) {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JDK does not provide SHA-256", e);
+        }
+        digest.update(CONTEXT);
+        for (byte[] field : new byte[][] {sender.getBytes(UTF_8), receiver.getBytes(UTF_8), previous}) {
+            digest.update(
+                    ByteBuffer.allocate(Integer.BYTES).putInt(field.length).array());
+            digest.update(field);
+        }
+        return digest.digest(withProof(new byte[0]).encode());
+    }
+
+    byte[] encode() {
+        return ByteBuffer.allocate(HEADER + share.length + proof.length)
+                .put(isReply ? REPLY : REQUEST)
+                .put(from.array())
+                .put(to.array())
+                .putLong(key.epoch())
+                .putLong(key.tag())
+                .put(share)
+                .put(proof)
+                .array();
+    }
+
+    static ExchangeMessage decode(byte[] data) throws MalformedMessageException {
+        if (data.length == 0 || data[0] != REQUEST && data[0] != REPLY) {
+            throw new MalformedMessageException("unknown key exchange message type");
+        }
+        boolean isReply = data[0] == REPLY;
+        var share = new byte[isReply ? HybridKem.RESPONDER_SHARE_LENGTH : HybridKem.INITIATOR_SHARE_LENGTH];
+        int proofLength = data.length - HEADER - share.length;
+        if (proofLength < 0 || proofLength > PeerAuthenticator.MAX_PROOF_LENGTH) {
+            throw new MalformedMessageException("invalid key exchange message length of " + data.length + " bytes");
+        }
+        var in = ByteBuffer.wrap(data, 1, data.length - 1);
+        var from = new BootId(in.getLong(), in.getLong());
+        var to = new BootId(in.getLong(), in.getLong());
+        KeyId key;
+        try {
+            key = new KeyId(in.getLong(), in.getLong());
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(String.valueOf(e.getMessage()));
+        }
+        var proof = new byte[proofLength];
+        in.get(share).get(proof);
+        return new ExchangeMessage(isReply, from, to, key, share, proof);
+    }
+}
