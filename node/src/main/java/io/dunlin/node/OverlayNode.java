@@ -187,7 +187,7 @@ public final class OverlayNode implements AutoCloseable {
         if (loop == null) {
             return false;
         }
-        try (var warmUp = new WarmUp(loop)) {
+        try (var warmUp = new WarmUp(loop, context.dataPaths().paths())) {
             AeadEngine engine;
             synchronized (context.lock()) {
                 engine = networks.encryption().engineInUse();

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *       replies from backends.
  *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
  *       it has one.
- *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
+ *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU, which {@link PeerMtus} computes for remote VTEPs.
  *   <li>{@link EchoAnswer} and {@link GatewayDns} respond to pings and DNS queries for the gateway address; other
  *       packets to that address are rejected.
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
+ *   <li>{@link Ipv6Fragments} splits an IPv6 packet whose path cannot carry 1280 bytes.
  *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or queues the packet until a key is
  *       available.
  *   <li>{@link PathEgress} takes the packets for peers that are not reached directly. It has them encrypted in any
@@ -72,6 +73,7 @@ public final class OutboundPath {
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
     private final PeerMtus peerMtus;
+    private final Ipv6Fragments fragments = new Ipv6Fragments();
     private final @Nullable GatewayDns names;
 
     /** Whether the current batch belongs to a network with services. */
@@ -240,7 +242,8 @@ public final class OutboundPath {
                 case Route.Local local -> egress.toDevice(i, local);
                 case Route.Remote remote -> {
                     long from = MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, i));
-                    toRemote(i, from, remote, network, nowNanos);
+                    encapsulate(i, from, remote, network);
+                    egress.toUnderlay(batch, i, network, nowNanos);
                 }
                 case null, default -> batch.drop(i, DropReason.UNKNOWN_DESTINATION);
             }
@@ -259,11 +262,10 @@ public final class OutboundPath {
         }
     }
 
-    private void toRemote(int i, long fromMac, Route.Remote remote, ForwardingTable.Network network, long nowNanos) {
+    private void encapsulate(int i, long fromMac, Route.Remote remote, ForwardingTable.Network network) {
         long mac = remote.mac(PacketRoute.destinationLow(batch, i));
         VxlanEncap.encap(batch, i, network.vni().value(), fromMac, mac);
         batch.setPeer(i, remote.vtep().high(), remote.vtep().low());
-        egress.toUnderlay(batch, i, network, nowNanos);
     }
 
     /** Sends data-path probes to other nodes. Must be called between two batches. */
@@ -361,12 +363,24 @@ public final class OutboundPath {
                     egress.toDevice(i, local);
                 }
             }
-            case Route.Remote remote -> {
-                peerMtus.select(remote.vtep(), network);
-                if (fits(i, own, network, peerMtus.mtu(), peerMtus.tcpMtu(), nowNanos)) {
-                    toRemote(i, own.mac(), remote, network, nowNanos);
-                }
-            }
+            case Route.Remote remote -> forwardToRemote(i, own, remote, network, nowNanos);
+        }
+    }
+
+    private void forwardToRemote(
+            int i, Route.Local own, Route.Remote remote, ForwardingTable.Network network, long nowNanos) {
+        peerMtus.select(remote.vtep(), network);
+        int accepted = peerMtus.accepted(batch, i);
+        if (!fits(i, own, network, accepted, peerMtus.tcpMtu(), nowNanos)) {
+            return;
+        }
+        boolean needsFragments = accepted > peerMtus.mtu() && Segmenter.largest(batch, i) > peerMtus.mtu();
+        encapsulate(i, own.mac(), remote, network);
+        if (needsFragments) {
+            fragments.split(batch, i, peerMtus.mtu());
+        }
+        if (!batch.isDropped(i)) {
+            egress.toUnderlay(batch, i, network, nowNanos);
         }
     }
 

@@ -6,7 +6,9 @@ import io.dunlin.node.transit.PathFrame;
 import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.StandInAddress;
@@ -28,7 +30,7 @@ final class PeerMtus {
 
     private int mtu;
     private int tcpMtu;
-    private boolean isIndirect;
+    private int ipv6Mtu;
 
     PeerMtus(PathMtus mtus, Transit transit, boolean isUnderlayIpv4) {
         this.mtus = mtus;
@@ -39,14 +41,15 @@ final class PeerMtus {
     /** Selects the VTEP and the network that the other methods refer to. */
     void select(IpAddress vtep, ForwardingTable.Network network) {
         PeerPath path = transit.paths().indirectTo(vtep.high(), vtep.low());
-        isIndirect = path != null && path.isUsable();
-        if (path != null && isIndirect) {
+        if (path != null && path.isUsable()) {
             int payload = largestPayload(path);
             tcpMtu = innerMtu(payload - PathFrame.RELAY_HEADER, network);
             mtu = path.relay() == null ? innerMtu(payload, network) : tcpMtu;
+            ipv6Mtu = Math.min(network.mtu(), Ipv6Fragments.MIN_MTU);
         } else {
             mtu = directMtu(vtep, network);
             tcpMtu = mtu;
+            ipv6Mtu = mtu;
         }
     }
 
@@ -63,9 +66,12 @@ final class PeerMtus {
         return tcpMtu;
     }
 
-    /** Returns whether packets take a path that is not direct. */
-    boolean isIndirect() {
-        return isIndirect;
+    /**
+     * Returns the size up to which packets like the given one are forwarded. It exceeds {@link #mtu} if the packet is
+     * IPv6 and may need {@link Ipv6Fragments}.
+     */
+    int accepted(PacketBatch batch, int index) {
+        return ipv6Mtu > mtu && IpHeader.version(batch.memory(), batch.start(index)) == 6 ? ipv6Mtu : mtu;
     }
 
     private int directMtu(IpAddress vtep, ForwardingTable.Network network) {

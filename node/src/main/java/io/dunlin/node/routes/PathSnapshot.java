@@ -70,6 +70,11 @@ public final class PathSnapshot {
         return isOutboundOnly;
     }
 
+    /** Returns whether this node reaches every peer directly, as in a cluster without NAT. */
+    public boolean isAllDirect() {
+        return isAllDirect;
+    }
+
     /** Returns the path for packets to a VTEP, or null if they are sent to it directly, as in an ordinary cluster. */
     public @Nullable PeerPath indirectTo(long high, long low) {
         if (isAllDirect) {

@@ -15,6 +15,9 @@ import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.StandInSocket;
 import io.dunlin.node.path.StandIns;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PathTable;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * sends to itself, and {@link InboundPath} back to the device. Every other pair of rounds goes through a
  * {@linkplain WarmUpServices service}. The node's networks and counters are not affected, and no traffic leaves the
  * host.
+ *
+ * <p>If the node has paths that are not direct, the traffic also takes {@linkplain WarmUpPaths such paths}. On other
+ * nodes it does not, so that the JIT compiler leaves those stages out of the compiled code.
  *
  * <p>Confined to the thread that creates it.
  */
@@ -95,9 +101,22 @@ public final class WarmUp implements AutoCloseable {
     private final PacketDevice device;
     private final PacketDevice workload;
     private final BooleanSupplier isCompiling;
+    private final UdpBatchSocket untranslated;
+    private final PathTable nodePaths;
 
-    /** Creates a warm-up that takes ownership of the given loopback socket and devices. */
+    /** Creates a warm-up for a node that reaches every peer directly. */
     public WarmUp(Platform.Loop loop) {
+        this(loop, new PathTable(0));
+    }
+
+    /**
+     * Creates a warm-up that takes ownership of the given loopback socket and devices.
+     *
+     * @param nodePaths the node's paths, which are only read
+     */
+    public WarmUp(Platform.Loop loop, PathTable nodePaths) {
+        this.nodePaths = nodePaths;
+        this.untranslated = loop.socket();
         // Wrap the socket as a worker does, so that the compiled code sees the same types.
         this.socket = new StandInSocket(
                 loop.socket(), new StandIns(), loop.socket().localAddress().getPort());
@@ -126,13 +145,22 @@ public final class WarmUp implements AutoCloseable {
             var limit = new IcmpErrorLimit();
             var services = new WarmUpServices(counters, limit, SERVED, ENCRYPTED_SERVED);
             var probes = new ProbeStage(vtep(), ProbeStage.Prober.answering(DISCRIMINATOR));
+            var paths = new WarmUpPaths(
+                    new NextHop.Udp(vtep(), socket.localAddress().getPort()));
+            var sending = new Transit(paths.sender, untranslated, counters);
+            var relaying = new Transit(paths.relay, untranslated, counters);
+            var receiving = new Transit(paths.receiver, untranslated, counters);
+            var relay =
+                    new InboundPath(otherBatch, 0, socket, relaying, esp, services.there(), counters, limit, probes);
             var outbound = new OutboundPath(
-                    outboundBatch, 0, socket, esp, services.here(), counters, limit, new PathMtus(), null);
-            var inbound = new InboundPath(inboundBatch, 0, socket, esp, services.there(), counters, limit, probes);
+                    outboundBatch, 0, socket, sending, esp, services.here(), counters, limit, new PathMtus(), null);
+            var inbound =
+                    new InboundPath(inboundBatch, 0, socket, receiving, esp, services.there(), counters, limit, probes);
             var other = new InboundPath(
                     otherBatch,
                     0,
                     socket,
+                    receiving,
                     esp,
                     services.there(),
                     counters,
@@ -155,6 +183,8 @@ public final class WarmUp implements AutoCloseable {
                     outbound.sendProbes(
                             vtep(), List.of(new ProbeStage.Probe(vtep(), DISCRIMINATOR, DISCRIMINATOR, round)));
                 }
+                boolean isRelayed = paths.select(
+                        round, engine != null && !nodePaths.snapshot().isAllDirect());
                 boolean isServed = round / 2 % 2 == 1;
                 int network = network(engine != null && round % 2 == 1, isServed);
                 WarmUpTraffic next = isServed ? servedTraffic : traffic;
@@ -170,6 +200,9 @@ public final class WarmUp implements AutoCloseable {
                     next.fill(outboundBatch, 1 + round / 4 % MAX_PACKETS);
                 }
                 send(outboundBatch, outbound, network, here, round);
+                if (isRelayed) {
+                    relay.run(there, null, round);
+                }
                 // The last iterations receive no packets. This warms up the code path for an empty read, which also
                 // occurs in production.
                 for (int i = 0; i < MAX_PACKETS; i++) {

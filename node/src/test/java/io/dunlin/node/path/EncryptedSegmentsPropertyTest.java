@@ -120,7 +120,7 @@ class EncryptedSegmentsPropertyTest {
     }
 
     /** A device that returns one GSO packet on every read. */
-    private static final class SuperPackets extends EgressTest.Sink {
+    static final class SuperPackets extends EgressTest.Sink {
         private final byte[] packet;
         private final int ipHeader;
         private final int transportHeader;

@@ -12,6 +12,8 @@ import io.dunlin.lb.dns.upstream.Upstreams;
 import io.dunlin.node.names.DnsInterception;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.names.WorkloadNetworks;
+import io.dunlin.node.routes.PathTable;
+import io.dunlin.node.transit.Transit;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.vxlan.ForwardingTable;
@@ -48,6 +50,7 @@ final class PathFixture implements AutoCloseable {
             new ServedNetworks());
     final ServiceStage stage;
     final Counters counters = new Counters();
+    final Transit transit;
     final OutboundPath outbound;
     final InboundPath inbound;
     /** The deferred DNS responses. */
@@ -70,6 +73,12 @@ final class PathFixture implements AutoCloseable {
     }
 
     PathFixture(UdpBatchSocket underlay, int room) {
+        this(underlay, underlay, room, new PathTable(0));
+    }
+
+    /** Creates a node whose paths send from {@code socket}, which {@code underlay} wraps. */
+    PathFixture(UdpBatchSocket socket, UdpBatchSocket underlay, int room, PathTable paths) {
+        transit = new Transit(paths, socket, counters);
         outboundBatch = new PacketBatch(64, room);
         inboundBatch = new PacketBatch(64, room);
         var limit = new IcmpErrorLimit();
@@ -82,10 +91,10 @@ final class PathFixture implements AutoCloseable {
                 new Random(1),
                 counters,
                 late::add);
-        outbound = new OutboundPath(outboundBatch, 0, underlay, esp, stage, counters, limit, mtus, names);
+        outbound = new OutboundPath(outboundBatch, 0, underlay, transit, esp, stage, counters, limit, mtus, names);
         var own = IpAddress.of(underlay.localAddress().getAddress());
         inbound = new InboundPath(
-                inboundBatch, 0, underlay, esp, stage, counters, limit, new ProbeStage(own, new AnswerList()));
+                inboundBatch, 0, underlay, transit, esp, stage, counters, limit, new ProbeStage(own, new AnswerList()));
     }
 
     private final class AnswerList implements ProbeStage.Prober {

@@ -11,6 +11,9 @@ import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PeerRoute;
+import io.dunlin.node.routes.RelayLimits;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
@@ -31,6 +34,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -396,6 +400,73 @@ class ZeroAllocationTest {
         assumeNativeEngine();
         byte[] small = out().carrying(Transport.udp(1, 2, payload(18))).bytes();
         assertThat(outbound(List.of(out().bytes(), small), true)).isZero();
+    }
+
+    @Test
+    void relayedPathsOverLinksAllocateNothing() {
+        assumeNativeEngine();
+        try (var west = new Member(1, new RepeatingSocket());
+                var relay = new Member(2, new RepeatingSocket());
+                var east = new Member(3, new RepeatingSocket());
+                var punched = new Member(4, new RepeatingSocket())) {
+            west.link(relay).through(relay, east).through(relay, punched);
+            east.link(relay).through(relay, west);
+            relay.punch(punched).paths.setRelayLimits(new RelayLimits(2, 1L << 40));
+            west.route(east.id, PeerRoute.Kind.RELAYED, new NextHop.OverLink(relay.id), relay.id, 1252);
+            byte[] fragmented = Ipv6Packet.of(Member.ipv6(1), Member.ipv6(3))
+                    .carrying(Transport.udp(1, 2, payload(1200)))
+                    .bytes();
+            List<ByteBuffer> packets = Stream.of(west.packetTo(east, 100), west.packetTo(punched, 100), fragmented)
+                    .map(ByteBuffer::wrap)
+                    .toList();
+            var into = ByteBuffer.allocate(2048);
+            long least = minAllocation(() -> {
+                for (int i = 0; i < BATCH; i++) {
+                    west.node.device("plain").write(packets.get(i / 4 % 3).rewind());
+                }
+                long before = allocated();
+                west.node.runOutbound("plain", Member.PLAIN);
+                relay.node.inbound.run(relay.inbox, relay.node.table, null, relay.node.now += 1_000_000);
+                east.node.inbound.run(east.inbox, east.node.table, null, 0);
+                long bytes = allocated() - before;
+                while (east.node.device("plain").read(into.clear()) > 0) {
+                    // drain the endpoint
+                }
+                return bytes;
+            });
+            assertThat(relay.node.count(Counter.RELAYED_PACKETS)).isGreaterThan(PACKETS);
+            assertThat(east.node.count(Counter.DEVICE_SENT_PACKETS)).isGreaterThan(PACKETS / 2);
+            assertThat(List.of(west.drops(), relay.drops(), east.drops())).allMatch(Map::isEmpty);
+            assertThat(least).isZero();
+        }
+    }
+
+    @Test
+    void refusingToRelayAllocatesNothing() {
+        byte[] esp = Frames.bytes(0x80, 0, 0, 0);
+        var socket = new RepeatingSocket();
+        socket.add(Member.relayed(0x42, 99, 3, esp));
+        socket.add(Member.relayed(0x42, Member.ticket(1, 2), 3, esp));
+        socket.add(Member.relayed(0x42, Member.ticket(1, 2), 4, esp));
+        socket.add(Member.relayed(0x42, Member.ticket(1, 2), 99, esp));
+        socket.add(Frames.bytes(0x42));
+        try (var relay = new Member(2, socket)) {
+            for (int peer : new int[] {1, 3, 4}) {
+                relay.route(peer, PeerRoute.Kind.PUNCHED, new NextHop.Udp(socket.peer, peer), 0, Member.PATH_MTU);
+            }
+            relay.paths.setRelayLimits(new RelayLimits(1, 1000));
+            long least = minAllocation(() -> {
+                long before = allocated();
+                try {
+                    relay.node.inbound.run(relay.node.table, null, relay.node.now += 1_000_000);
+                } catch (java.io.IOException e) {
+                    throw new AssertionError(e);
+                }
+                return allocated() - before;
+            });
+            assertThat(relay.drops()).hasSize(5).containsKeys(DropReason.RELAY_PAIR_LIMIT, DropReason.RELAY_RATE_LIMIT);
+            assertThat(least).isZero();
+        }
     }
 
     @Test

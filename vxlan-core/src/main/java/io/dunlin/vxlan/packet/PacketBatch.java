@@ -610,6 +610,11 @@ public final class PacketBatch implements AutoCloseable {
         checksumFrom[index] = NONE;
     }
 
+    /** Returns whether there are header buffers left to {@link #cut} a packet into this many segments. */
+    public boolean canCut(int count) {
+        return segments + count <= capacity;
+    }
+
     /**
      * Splits a GSO packet into {@link #segments}. Each segment consists of an uninitialized header buffer
      * ({@link #head}) and a slice of the original payload ({@link #body}).

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.routes;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.transit;
+
+import org.jspecify.annotations.NullMarked;
