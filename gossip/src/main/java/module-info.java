@@ -10,10 +10,15 @@ module io.dunlin.gossip {
 
     exports io.dunlin.gossip;
     exports io.dunlin.gossip.links to
+            io.dunlin.daemon,
             io.dunlin.node,
             io.dunlin.swarm;
     exports io.dunlin.gossip.log to
             io.dunlin.node;
+    exports io.dunlin.gossip.routing to
+            io.dunlin.daemon,
+            io.dunlin.node,
+            io.dunlin.swarm;
     exports io.dunlin.gossip.transport;
     exports io.dunlin.gossip.wire;
 }

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Refused;
 import java.net.InetSocketAddress;
@@ -30,6 +31,9 @@ final class DropCounters {
         for (DropReason reason : DropReason.values()) {
             counters.put(reason, new Counter(clock.nanoTime()));
         }
+        for (RoutingDrop reason : RoutingDrop.values()) {
+            counters.put(reason, new Counter(clock.nanoTime()));
+        }
         for (Refused reason : Refused.values()) {
             counters.put(reason, new Counter(clock.nanoTime()));
         }
@@ -47,6 +51,10 @@ final class DropCounters {
 
     void count(DropReason reason, String what, @Nullable InetSocketAddress from) {
         countKind(reason, what, from);
+    }
+
+    void count(RoutingDrop reason) {
+        countKind(reason, "", null);
     }
 
     void count(Refused reason, @Nullable InetSocketAddress from) {

@@ -1,8 +1,14 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.links.Links;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
+import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.routing.Router;
+import io.dunlin.gossip.routing.Routing;
+import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.gossip.routing.SocketLinks;
 import io.dunlin.gossip.sockets.SocketTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
@@ -66,6 +72,7 @@ public final class Gossip implements AutoCloseable {
     private final UserMessages messages;
     private final @Nullable Tables tables;
     private final @Nullable TurningKeys keys;
+    private final @Nullable Router router;
     private final Protocol protocol;
     private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -117,7 +124,7 @@ public final class Gossip implements AutoCloseable {
      */
     public static Gossip start(GossipConfig config, GossipListener listener, @Nullable GossipThreads threads)
             throws IOException {
-        return start(config, listener, threads, null);
+        return start(config, listener, threads, null, null);
     }
 
     /**
@@ -125,14 +132,25 @@ public final class Gossip implements AutoCloseable {
      */
     public static Gossip startInMemory(GossipConfig config, GossipListener listener, MemoryNetwork network)
             throws IOException {
-        return start(config, listener, null, network);
+        return start(config, listener, null, network, null);
+    }
+
+    /**
+     * Starts the member of an overlay node, which also works with members that cannot be dialed.
+     * This method serves Dunlin's own modules, and may change in any version.
+     */
+    @SuppressWarnings("exports")
+    public static Gossip startRouted(GossipConfig config, GossipListener listener, RoutingOptions routing)
+            throws IOException {
+        return start(config, listener, null, null, routing.forMeta(config.meta()));
     }
 
     private static Gossip start(
             GossipConfig config,
             GossipListener listener,
             @Nullable GossipThreads threads,
-            @Nullable MemoryNetwork network)
+            @Nullable MemoryNetwork network,
+            @Nullable RoutingOptions routing)
             throws IOException {
         InetSocketAddress listen = resolve("listen", config.listen());
         HostPort advertised = config.advertise();
@@ -145,7 +163,7 @@ public final class Gossip implements AutoCloseable {
         GossipThreads used = threads == null ? GossipThreads.of(config.name()) : threads;
         Gossip gossip;
         try {
-            gossip = new Gossip(config, listen, advertise, listener, used, threads == null, network);
+            gossip = new Gossip(config, listen, advertise, listener, used, threads == null, network, routing);
         } catch (RuntimeException | Error e) {
             if (threads == null) {
                 used.close();
@@ -171,7 +189,8 @@ public final class Gossip implements AutoCloseable {
             GossipListener listener,
             GossipThreads threads,
             boolean ownsThreads,
-            @Nullable MemoryNetwork network) {
+            @Nullable MemoryNetwork network,
+            @Nullable RoutingOptions routing) {
         this.config = config;
         this.ownsThreads = ownsThreads;
         this.threads = threads;
@@ -188,10 +207,18 @@ public final class Gossip implements AutoCloseable {
         TableLimits limits = config.tables();
         this.tables = limits == null ? null : new Tables(config.name(), clock, random, limits.within(maxHeap));
         this.keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
+        if (routing != null && transport instanceof SocketTransport sockets) {
+            var identity = new Links.Identity(config.name(), config.label(), config.keyRing());
+            var links =
+                    new SocketLinks(identity, routing.links(), clock::nanoTime, entropy, maxHeap, sockets::acceptLinks);
+            this.router = new Router(identity, routing, clock, random, sockets, links, maxHeap);
+        } else {
+            this.router = null;
+        }
         this.protocol = new Protocol(
                 ProtocolConfig.of(config, advertise, maxHeap),
                 clock,
-                transport,
+                router == null ? transport : router,
                 random,
                 new PacketCodec(config.label(), keys, config.compression(), entropy).withProtocol(config.protocol()),
                 new StreamCodec(config.label(), keys, config.compression(), entropy)
@@ -199,7 +226,8 @@ public final class Gossip implements AutoCloseable {
                         .withHeap(maxHeap),
                 keys,
                 tables == null ? messages : new LayerPair(tables.layer(), messages),
-                dispatcher);
+                dispatcher,
+                router == null ? ProtocolHooks.NONE : router);
     }
 
     private static InetSocketAddress resolve(String what, HostPort where) throws IOException {
@@ -272,6 +300,15 @@ public final class Gossip implements AutoCloseable {
                     "gossip \"" + config.name() + "\" has no tables: enable them with GossipConfig.tables");
         }
         return tables;
+    }
+
+    /**
+     * Returns the routing of a member that was started with {@link #startRouted}.
+     * This method serves Dunlin's own modules, and may change in any version.
+     */
+    @SuppressWarnings("exports")
+    public Optional<Routing> routing() {
+        return Optional.ofNullable(router);
     }
 
     public GossipStats stats() {

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
@@ -96,8 +97,9 @@ final class ListenerDispatcher implements Observer {
                 + explanation(reason)
                 + (from == null ? "" : " from " + HostPort.text(from))
                 + (what.isEmpty() ? "" : ": " + what);
-        if (reason == DropReason.UNASKED_ACK) {
-            // A busy member answers late, or answers both a ping and its repetition. Neither needs an operator.
+        if (reason == DropReason.UNASKED_ACK || reason instanceof RoutingDrop) {
+            // A busy member answers late, or answers both a ping and its repetition. Routes lag behind
+            // membership for a moment. None of this needs an operator.
             LOG.debug("gossip {}: {}", name, message);
         } else {
             LOG.warn("gossip {}: {} (always counted, logged at most once a minute)", name, message);

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message.IndirectPing;
 import io.dunlin.gossip.wire.Message.NodeState;
@@ -36,6 +37,7 @@ final class Prober {
     private final PacketSender sender;
     private final StreamPings streamPings;
     private final BlockedTransportDetector blockedTransports;
+    private final ProtocolHooks routing;
 
     Prober(
             ProtocolConfig config,
@@ -48,7 +50,8 @@ final class Prober {
             PauseDetector pauses,
             PacketSender sender,
             StreamPings streamPings,
-            BlockedTransportDetector blockedTransports) {
+            BlockedTransportDetector blockedTransports,
+            ProtocolHooks routing) {
         this.config = config;
         this.profile = config.profile();
         this.clock = clock;
@@ -61,6 +64,7 @@ final class Prober {
         this.sender = sender;
         this.streamPings = streamPings;
         this.blockedTransports = blockedTransports;
+        this.routing = routing;
     }
 
     /**
@@ -165,6 +169,8 @@ final class Prober {
                 blockedTransports.ackedOverTcp(target.address());
             } else if (answered && !isLate) {
                 blockedTransports.ackedOverUdp(target.address());
+            } else if (isLate) {
+                routing.probeMissed(target.name());
             }
             if (answered) {
                 health.improve();

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.Transport;
@@ -62,8 +63,8 @@ final class Protocol {
     private final PushPuller pushPuller;
     private final Rejoin rejoin;
     private final LayerMembership membership;
-    private final @Nullable TurningKeys keys;
-    private Bytes meta;
+    private final LocalMeta meta;
+    private final ProtocolHooks routing;
     private boolean stopped;
 
     Protocol(
@@ -75,15 +76,15 @@ final class Protocol {
             StreamCodec streams,
             @Nullable TurningKeys keys,
             Layer layer,
-            Observer observer) {
+            Observer observer,
+            ProtocolHooks routing) {
         this.config = config;
-        this.meta = config.meta();
+        this.routing = routing;
         this.drops = new DropCounters(clock, observer);
         this.clock = new GuardedClock(clock, drops, () -> stopped);
         this.transport = transport;
         this.packets = packets;
         this.streams = streams;
-        this.keys = keys;
         this.layer = layer;
         Profile profile = config.profile();
         this.table = new MemberTable(random, config.maxHeap());
@@ -100,7 +101,9 @@ final class Protocol {
                 pauses,
                 drops,
                 new EventDispatcher(layer, observer),
-                this::conflicts);
+                this::conflicts,
+                routing);
+        this.meta = new LocalMeta(roster, keys, config.meta());
         this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops);
         var blockedTransports = new BlockedTransportDetector(observer);
         var streamPings = new StreamPings(transport, streams, choice, roster);
@@ -117,7 +120,8 @@ final class Protocol {
                 pauses,
                 sender,
                 streamPings,
-                blockedTransports);
+                blockedTransports,
+                routing);
         this.relay = new ProbeRelay(profile, this.clock, acks, sender, roster, drops);
         this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender);
         this.pushPuller = new PushPuller(
@@ -132,7 +136,8 @@ final class Protocol {
                 choice,
                 drops,
                 new ClusterMergeDetector(this.clock, table, observer),
-                blockedTransports);
+                blockedTransports,
+                routing);
         this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports);
@@ -189,6 +194,7 @@ final class Protocol {
         InetSocketAddress address = advertised(bound);
         layer.start(membership);
         roster.start(address);
+        routing.started(new RoutedMembership(table, roster, meta, pushPuller, drops), address);
         prober.start();
         gossiper.start();
         pushPuller.start();
@@ -261,13 +267,12 @@ final class Protocol {
      * announced with it.
      */
     void updateMeta(Bytes meta) {
-        this.meta = meta;
-        roster.updateMeta(keys == null ? meta : keys.announce(meta));
+        this.meta.setApplication(meta);
     }
 
     /** Announces the fingerprints of the current encryption keys to the cluster, as part of the member's metadata. */
     void announceKeys() {
-        updateMeta(meta);
+        meta.announce();
     }
 
     /** Stops all protocol activity and closes the transport. */

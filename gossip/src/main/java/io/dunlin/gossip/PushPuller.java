@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
@@ -73,6 +74,7 @@ final class PushPuller {
     private final DropCounters drops;
     private final ClusterMergeDetector merges;
     private final BlockedTransportDetector blockedTransports;
+    private final ProtocolHooks routing;
 
     /**
      * The value of the membership change counter at the start of the current burst detection window. Earlier changes
@@ -96,7 +98,8 @@ final class PushPuller {
             KeySelector keys,
             DropCounters drops,
             ClusterMergeDetector merges,
-            BlockedTransportDetector blockedTransports) {
+            BlockedTransportDetector blockedTransports,
+            ProtocolHooks routing) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
@@ -109,6 +112,7 @@ final class PushPuller {
         this.drops = drops;
         this.merges = merges;
         this.blockedTransports = blockedTransports;
+        this.routing = routing;
     }
 
     /**
@@ -181,6 +185,11 @@ final class PushPuller {
      * with the key ring's primary key, which may be the only key that the peer has.
      */
     void join(InetSocketAddress address, Consumer<Exchange> done) {
+        routing.beforeJoin(address, to -> joinDirectly(to, done), error -> done.accept(new Exchange(0, error)));
+    }
+
+    /** Joins without waiting for routing's dial-back check. */
+    void joinDirectly(InetSocketAddress address, Consumer<Exchange> done) {
         exchange(address, List.of(), null, true, done);
     }
 
@@ -228,7 +237,7 @@ final class PushPuller {
         return switch (message) {
             case PushPull state -> {
                 if (roster.negotiateDelegateVersion(state.nodes()) && join) {
-                    join(from, _ -> {}); // retry: the peer rejected our previous delegate version
+                    joinDirectly(from, _ -> {}); // retry: the peer rejected our previous delegate version
                 }
                 yield merge(state, join, from);
             }

@@ -1,5 +1,7 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.Alive;
@@ -30,6 +32,7 @@ final class Roster {
     private final DropCounters drops;
     private final Observer observer;
     private final Supplier<ConflictResolver> conflicts;
+    private final ProtocolHooks routing;
 
     private Source source = Source.UNKNOWN;
     private long incarnation;
@@ -45,7 +48,8 @@ final class Roster {
             PauseDetector pauses,
             DropCounters drops,
             Observer observer,
-            Supplier<ConflictResolver> conflicts) {
+            Supplier<ConflictResolver> conflicts,
+            ProtocolHooks routing) {
         this.config = config;
         this.clock = clock;
         this.table = table;
@@ -55,6 +59,7 @@ final class Roster {
         this.drops = drops;
         this.observer = observer;
         this.conflicts = conflicts;
+        this.routing = routing;
     }
 
     /** Starts as a single-member cluster with the advertised address {@code address}. */
@@ -65,6 +70,7 @@ final class Roster {
                 .apply(new NodeState(
                         config.name(), address, config.meta(), incarnation, State.ALIVE, config.versions()));
         table.put(self, clock.nanoTime());
+        routing.stored(self);
         announceAlive(self);
         observer.joined(MemberTable.member(self));
     }
@@ -117,6 +123,11 @@ final class Roster {
             case CONFLICT -> {
                 if (known != null && !isSelf(name) && alive.incarnation() > known.incarnation()) {
                     conflicts.get().checkAddressChange(known, alive, this::moved);
+                } else if (isSelf(name) && NodeIds.isStandIn(alive.address()) != NodeIds.isStandIn(self().address())) {
+                    // This member has restarted as the other kind. Peers follow it only to a higher incarnation.
+                    if (alive.incarnation() >= incarnation) {
+                        refute(alive.incarnation());
+                    }
                 } else {
                     drops.count(DropReason.NAME_CONFLICT, name + " at " + alive.address(), from);
                 }
@@ -236,6 +247,14 @@ final class Roster {
     /** Announces new metadata. Has no effect while this member is leaving. */
     void updateMeta(Bytes meta) {
         announce(meta, self().versions());
+    }
+
+    /** Replaces this member's address. It is announced with the next change of the metadata. */
+    void moveTo(InetSocketAddress address) {
+        source = new Source(address, config.name());
+        NodeState self = self();
+        store(new NodeState(self.name(), address, self.meta(), incarnation, self.state(), self.versions()));
+        observer.updated(MemberTable.member(self()));
     }
 
     /** Returns the delegate version that this member currently uses. */
@@ -387,6 +406,7 @@ final class Roster {
 
     private void store(NodeState state) {
         table.put(config.interner().apply(state), clock.nanoTime());
+        routing.stored(state);
     }
 
     private void broadcasts(String name, byte[] message) {

@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.sockets.SocketTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
@@ -77,7 +78,8 @@ final class BareMember implements AutoCloseable {
                 new StreamCodec("", keys, true, random),
                 keys,
                 seen,
-                seen);
+                seen,
+                ProtocolHooks.NONE);
         this.address = loop.submit(protocol::start).get();
     }
 

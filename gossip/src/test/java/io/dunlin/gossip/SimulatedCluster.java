@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;
@@ -130,7 +131,8 @@ final class SimulatedCluster {
                     new StreamCodec("", keys, options.compress(), random),
                     keys,
                     layer,
-                    new Watching());
+                    new Watching(),
+                    ProtocolHooks.NONE);
         }
 
         private final class Watching implements Observer {

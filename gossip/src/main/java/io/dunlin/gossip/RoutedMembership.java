@@ -1,0 +1,42 @@
+package io.dunlin.gossip;
+
+import io.dunlin.gossip.envelope.RoutingAnnouncement;
+import io.dunlin.gossip.forwarding.RoutingDrop;
+import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.wire.Refused;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Gives routing access to the membership protocol. */
+record RoutedMembership(MemberTable table, Roster roster, LocalMeta meta, PushPuller pushPuller, DropCounters drops)
+        implements ProtocolHooks.Membership {
+    @Override
+    public boolean isKnown(String member) {
+        return table.get(member) != null;
+    }
+
+    @Override
+    public void announce(RoutingAnnouncement announcement) {
+        meta.setRouting(announcement);
+    }
+
+    @Override
+    public void moveTo(InetSocketAddress address) {
+        roster.moveTo(address);
+    }
+
+    @Override
+    public void exchangeWith(InetSocketAddress address) {
+        pushPuller.joinDirectly(address, _ -> {});
+    }
+
+    @Override
+    public void count(RoutingDrop reason) {
+        drops.count(reason);
+    }
+
+    @Override
+    public void count(Refused reason, @Nullable InetSocketAddress from) {
+        drops.count(reason, from);
+    }
+}

@@ -1,0 +1,291 @@
+package io.dunlin.gossip.routing;
+
+import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.forwarding.Directory;
+import io.dunlin.gossip.forwarding.ForwardingContext;
+import io.dunlin.gossip.forwarding.PeerLink;
+import io.dunlin.gossip.routing.DialBackCheck.Aborted;
+import io.dunlin.gossip.routing.DialBackCheck.Checked;
+import io.dunlin.gossip.routing.DialBackCheck.Referred;
+import io.dunlin.gossip.transport.HostPort;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back a member's first join until it knows whether it is outbound-only, so that the cluster never learns an
+ * address that does not work.
+ * <ol>
+ *   <li>Each join dials a link to its seed. If no link comes about quickly, the extra seeds are dialed too.
+ *   <li>A seed that listens but accepts no link, such as a released node, is joined in the ordinary way. If nothing
+ *       listens, the join fails, and its next attempt starts here again.
+ *   <li>The first link runs the {@link DialBackCheck}. An outbound-only seed names its home nodes, which are dialed.
+ *   <li>If a port is blocked and all members support it, the member moves to its stand-in address, and the link's peer
+ *       becomes its first home node.
+ *   <li>The joins proceed, on the links that are already open.
+ * </ol>
+ * The decision is made once. A member that is pinned, has no key, or already has peers is ordinary without a check.
+ */
+final class Admission {
+    private static final long EXTRA_SEEDS_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int MAX_EXTRA_SEEDS = 8;
+
+    private final ForwardingContext context;
+    private final Directory directory;
+    private final RoutingOptions options;
+    private final ProtocolHooks.Membership membership;
+    private final Dials dials;
+    private final ReachabilityChecks checks;
+    private final HomeNodes homes;
+    private final List<Join> waiting = new ArrayList<>();
+
+    /** The links that can run the check, if the running one ends without a result. */
+    private final Deque<Checker> checkers = new ArrayDeque<>();
+
+    /** The number of pending dials to extra seeds and referrals, including a round of them that is not yet due. */
+    private int otherDials;
+
+    private boolean isChecking;
+    private boolean isDecided;
+    private boolean hasSeeds;
+
+    /** Where the address of a link came from. */
+    private enum Origin {
+        SEED,
+        EXTRA_SEED,
+        REFERRAL
+    }
+
+    private record Checker(PeerLink link, Origin origin) {}
+
+    private static final class Join {
+        final InetSocketAddress seed;
+        final Consumer<InetSocketAddress> proceed;
+        final Consumer<String> fail;
+
+        @Nullable
+        PeerLink link;
+
+        /** Why the seed itself did not run the check, or null if it still may. */
+        @Nullable
+        String error;
+
+        Join(InetSocketAddress seed, Consumer<InetSocketAddress> proceed, Consumer<String> fail) {
+            this.seed = seed;
+            this.proceed = proceed;
+            this.fail = fail;
+        }
+    }
+
+    Admission(
+            ForwardingContext context,
+            RoutingOptions options,
+            ProtocolHooks.Membership membership,
+            Dials dials,
+            ReachabilityChecks checks,
+            HomeNodes homes) {
+        this.context = context;
+        this.directory = context.directory();
+        this.options = options;
+        this.membership = membership;
+        this.dials = dials;
+        this.checks = checks;
+        this.homes = homes;
+        this.isDecided = options.pinned() || !context.hasKey();
+    }
+
+    /** Implements {@link ProtocolHooks#beforeJoin}. */
+    void admit(InetSocketAddress seed, Consumer<InetSocketAddress> proceed, Consumer<String> fail) {
+        if (NodeIds.isLinkPeer(seed)) {
+            proceed.accept(seed);
+            return;
+        }
+        if (NodeIds.isStandIn(seed)) {
+            fail.accept("an outbound-only member cannot be dialed");
+            return;
+        }
+        hasSeeds = true;
+        membersChanged();
+        var join = new Join(seed, proceed, fail);
+        if (directory.isOutboundOnly()) {
+            rejoin(join);
+        } else if (isDecided) {
+            proceed.accept(seed);
+        } else {
+            waiting.add(join);
+            dials.dial(List.of(Directory.hostPort(seed)), null, result -> seedDialed(join, result));
+            if (otherDials == 0 && !options.extraSeeds().get().isEmpty()) {
+                otherDials++;
+                context.clock().schedule(EXTRA_SEEDS_DELAY_NANOS, this::dialExtraSeeds);
+            }
+        }
+    }
+
+    /** Notices that the member has become part of a cluster without a check, and has it checked afterwards. */
+    void membersChanged() {
+        if (!isDecided && !isChecking && !directory.isAlone()) {
+            isDecided = true;
+            release(null);
+        }
+        if (isDecided && hasSeeds) {
+            checks.checkIfUnknown();
+        }
+    }
+
+    /** Joins as an outbound-only member, on a link that is open or a new one. */
+    private void rejoin(Join join) {
+        HostPort address = Directory.hostPort(join.seed);
+        for (PeerLink link : context.links().all()) {
+            if (link.dialedAt().contains(address)) {
+                join.proceed.accept(NodeIds.linkPeer(link.id()));
+                return;
+            }
+        }
+        dials.dial(List.of(address), null, result -> {
+            switch (result) {
+                case Dials.Failed failed -> join.fail.accept(failed.why());
+                case Dials.Connected(PeerLink link) -> {
+                    homes.offer(link);
+                    join.proceed.accept(NodeIds.linkPeer(link.id()));
+                }
+            }
+        });
+    }
+
+    private void seedDialed(Join join, Dials.Result result) {
+        switch (result) {
+            case Dials.Connected(PeerLink link) -> {
+                join.link = link;
+                checkers.add(new Checker(link, Origin.SEED));
+            }
+            case Dials.Failed failed -> {
+                if (failed.hasListener() && waiting.remove(join)) {
+                    join.proceed.accept(join.seed);
+                }
+                join.error = failed.why();
+            }
+        }
+        advance();
+    }
+
+    private void dialExtraSeeds() {
+        if (!isDecided && !isChecking) {
+            options.extraSeeds().get().stream().limit(MAX_EXTRA_SEEDS).forEach(seed -> dial(seed, Origin.EXTRA_SEED));
+        }
+        otherDials--;
+        advance();
+    }
+
+    private void dial(HostPort address, Origin origin) {
+        otherDials++;
+        dials.dial(List.of(address), null, result -> {
+            otherDials--;
+            if (result instanceof Dials.Connected(PeerLink link)) {
+                checkers.add(new Checker(link, origin));
+            }
+            advance();
+        });
+    }
+
+    /** Starts the next check, or fails the joins for which none is possible. */
+    private void advance() {
+        membersChanged();
+        if (isDecided) {
+            disposeOfCheckers(List.of());
+        } else if (!isChecking && !checkers.isEmpty()) {
+            Checker checker = checkers.remove();
+            isChecking = true;
+            checks.run(checker.link(), outcome -> checked(checker, outcome));
+        } else if (!isChecking && otherDials == 0) {
+            for (Join join : List.copyOf(waiting)) {
+                if (join.error != null && waiting.remove(join)) {
+                    join.fail.accept(join.error);
+                }
+            }
+        }
+    }
+
+    private void checked(Checker checker, DialBackCheck.Outcome outcome) {
+        isChecking = false;
+        switch (outcome) {
+            case Checked checked -> decide(checker, checked);
+            case Aborted _ -> giveUp(checker, "the link was closed during the dial-back check");
+            case Referred referred -> {
+                if (checker.origin() != Origin.REFERRAL) {
+                    referred.homes().forEach(home -> dial(Directory.hostPort(home), Origin.REFERRAL));
+                }
+                giveUp(checker, "the seed is outbound-only, and none of its home nodes responds");
+            }
+        }
+    }
+
+    private void giveUp(Checker checker, String why) {
+        for (Join join : waiting) {
+            if (checker.link().equals(join.link)) {
+                join.link = null;
+                join.error = why;
+            }
+        }
+        context.links().close(checker.link());
+        advance();
+    }
+
+    private void decide(Checker checker, Checked checked) {
+        isDecided = true;
+        PeerLink link = checker.link();
+        boolean isHome = context.links().all().stream().anyMatch(other -> other.role() == PeerLink.Role.CLIENT);
+        if (checked.isBlocked()
+                && !isHome
+                && checks.withoutSupport(checked.report().membersWithoutSupport())
+                        .isEmpty()) {
+            membership.moveTo(NodeIds.standIn(directory.localId()));
+        }
+        checks.report(link, checked);
+        if (directory.isOutboundOnly()) {
+            homes.offer(link);
+        } else if (waiting.isEmpty()) {
+            membership.exchangeWith(NodeIds.linkPeer(link.id()));
+        }
+        release(directory.isOutboundOnly() || checker.origin() != Origin.SEED ? link : null);
+    }
+
+    /**
+     * Lets the waiting joins proceed.
+     *
+     * @param substitute the link for the joins that have none, or null if they are to call their seeds directly
+     */
+    private void release(@Nullable PeerLink substitute) {
+        List<Join> joins = List.copyOf(waiting);
+        waiting.clear();
+        var used = new ArrayList<PeerLink>();
+        for (Join join : joins) {
+            PeerLink link = join.link != null && context.links().isOpen(join.link) ? join.link : substitute;
+            if (link != null) {
+                used.add(link);
+                join.proceed.accept(NodeIds.linkPeer(link.id()));
+            } else if (join.error != null) {
+                join.fail.accept(join.error);
+            } else {
+                join.proceed.accept(join.seed);
+            }
+        }
+        disposeOfCheckers(used);
+    }
+
+    /** Offers the spare links as home links, and closes those that have no use. The others are closed when idle. */
+    private void disposeOfCheckers(List<PeerLink> used) {
+        while (!checkers.isEmpty()) {
+            PeerLink link = checkers.remove().link();
+            if (directory.isOutboundOnly()) {
+                homes.offer(link);
+            } else if (!used.contains(link)) {
+                context.links().close(link);
+            }
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.dunlin.gossip.routing;
+
+import static io.dunlin.gossip.envelope.LinkMessage.DATA_PATH;
+import static io.dunlin.gossip.envelope.LinkMessage.GOSSIP_TCP;
+import static io.dunlin.gossip.envelope.LinkMessage.GOSSIP_UDP;
+
+import io.dunlin.gossip.envelope.LinkMessage.CheckReport;
+import io.dunlin.gossip.envelope.LinkMessage.CheckRequest;
+import io.dunlin.gossip.forwarding.Directory.Peer;
+import io.dunlin.gossip.forwarding.ForwardingContext;
+import io.dunlin.gossip.forwarding.PeerLink;
+import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.DialBackCheck.Checked;
+import io.dunlin.gossip.routing.DialBackCheck.Outcome;
+import io.dunlin.gossip.routing.Reachability.Port;
+import io.dunlin.gossip.routing.Reachability.State;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Bytes;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs this member's dial-back checks, and turns their results into its {@link Reachability}. {@link Admission} starts
+ * the check that precedes a join. A member that has joined without one is checked afterwards, only to report the result.
+ */
+final class ReachabilityChecks {
+    private static final PrintableLog LOG = PrintableLog.of(ReachabilityChecks.class.getName());
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final ForwardingContext context;
+    private final RoutingOptions options;
+    private final Dials dials;
+    private final Predicate<InetAddress> isLocal;
+    private final InetSocketAddress advertised;
+    private final Consumer<Reachability> publish;
+    private final List<DialBackCheck> running = new ArrayList<>();
+    private final List<Runnable> awaitingRecheck = new ArrayList<>();
+    private Reachability current = Reachability.UNKNOWN;
+    private long nextAttemptNanos;
+
+    ReachabilityChecks(
+            ForwardingContext context,
+            RoutingOptions options,
+            Dials dials,
+            Predicate<InetAddress> isLocal,
+            InetSocketAddress advertised,
+            Consumer<Reachability> publish) {
+        this.context = context;
+        this.options = options;
+        this.dials = dials;
+        this.isLocal = isLocal;
+        this.advertised = advertised;
+        this.publish = publish;
+        this.nextAttemptNanos = context.clock().nanoTime();
+    }
+
+    /** Starts a check through the other end of a link. */
+    void run(PeerLink link, Consumer<Outcome> done) {
+        var token = new byte[Routing.TOKEN_LENGTH];
+        context.random().nextBytes(token);
+        InetSocketAddress dataPath = options.host().dataPathAddress().orElse(null);
+        int ports = GOSSIP_TCP | GOSSIP_UDP | (dataPath == null ? 0 : DATA_PATH);
+        var request = new CheckRequest(Bytes.wrap(token), ports, advertised, dataPath);
+        var check = new DialBackCheck(context.clock(), link, request, isLocal, outcome -> {
+            running.removeIf(other -> other.link().equals(link));
+            done.accept(outcome);
+        });
+        running.add(check);
+        check.startRound();
+    }
+
+    /** Returns the check that is running on a link, or null. */
+    @Nullable
+    DialBackCheck on(PeerLink link) {
+        return running.stream()
+                .filter(check -> check.link().equals(link))
+                .findAny()
+                .orElse(null);
+    }
+
+    void tokenArrived(Bytes token, int port) {
+        List.copyOf(running).forEach(check -> check.tokenArrived(token, port));
+    }
+
+    /** Checks a member that has joined without a check, once another member is able to. */
+    void checkIfUnknown() {
+        if (current.state() != State.UNKNOWN
+                || !running.isEmpty()
+                || context.directory().isAlone()) {
+            return;
+        }
+        if (context.directory().hasDialable()) {
+            if (context.clock().nanoTime() - nextAttemptNanos >= 0) {
+                nextAttemptNanos = context.clock().nanoTime() + RETRY_NANOS;
+                recheck(() -> {});
+            }
+        } else if (!withoutSupport(List.of()).isEmpty()) {
+            String reason = "no other member supports the dial-back check";
+            Port none = Port.UNTESTED;
+            set(new Reachability(State.UNKNOWN, null, none, none, none, reason, withoutSupport(List.of())));
+        }
+    }
+
+    /** Checks again, on a link of its own. {@code done} runs after the result, if there is one, has been published. */
+    void recheck(Runnable done) {
+        awaitingRecheck.add(done);
+        if (awaitingRecheck.size() > 1) {
+            return;
+        }
+        List<PeerLink> homes = context.links().homes();
+        List<Peer> others = context.directory().dialable(context.random());
+        if (!homes.isEmpty()) {
+            recheckThrough(homes.getFirst().dialedAt(), homes.getFirst().link().peer());
+        } else if (!others.isEmpty()) {
+            recheckThrough(others.getFirst().dialAddresses(), others.getFirst().name());
+        } else {
+            endRecheck();
+        }
+    }
+
+    private void recheckThrough(List<HostPort> addresses, String name) {
+        dials.dial(addresses, name, result -> {
+            switch (result) {
+                case Dials.Failed failed -> {
+                    LOG.debug("gossip {}: {} cannot check this member: {}", context.name(), name, failed.why());
+                    endRecheck();
+                }
+                case Dials.Connected(PeerLink link) ->
+                    run(link, outcome -> {
+                        if (outcome instanceof Checked checked) {
+                            report(link, checked);
+                        }
+                        context.links().close(link);
+                        endRecheck();
+                    });
+            }
+        });
+    }
+
+    private void endRecheck() {
+        List<Runnable> waiting = List.copyOf(awaitingRecheck);
+        awaitingRecheck.clear();
+        waiting.forEach(Runnable::run);
+    }
+
+    /** Returns the live members without support, according to this member and to the one that checked it. */
+    List<String> withoutSupport(List<String> reported) {
+        return Stream.concat(context.directory().withoutSupport().limit(CheckReport.MAX_NAMES), reported.stream())
+                .distinct()
+                .sorted()
+                .limit(CheckReport.MAX_NAMES)
+                .toList();
+    }
+
+    /** Publishes the result of a check. If the result makes the member outbound-only, that must have happened before. */
+    void report(PeerLink link, Checked checked) {
+        List<String> withoutSupport = withoutSupport(checked.report().membersWithoutSupport());
+        State state;
+        String reason;
+        if (context.directory().isOutboundOnly()) {
+            state = State.OUTBOUND_ONLY;
+            reason = checked.isBlocked()
+                    ? finding(link.link(), checked)
+                    : "it could not be dialed when it joined, but can be now: restart it to make it an ordinary node";
+        } else if (checked.isBlocked()) {
+            state = State.UNREACHABLE;
+            reason = finding(link.link(), checked) + "; " + obstacle(withoutSupport);
+        } else {
+            state = State.REACHABLE;
+            reason = "";
+        }
+        LOG.debug("gossip {}: the dial-back check found this member {}. {}", context.name(), state, reason);
+        set(new Reachability(
+                state,
+                checked.report().observed(),
+                checked.gossipTcp(),
+                checked.gossipUdp(),
+                checked.dataPath(),
+                reason,
+                withoutSupport));
+    }
+
+    private void set(Reachability next) {
+        if (!next.equals(current)) {
+            current = next;
+            publish.accept(next);
+        }
+    }
+
+    private String finding(Link link, Checked checked) {
+        var blocked = new ArrayList<String>();
+        if (checked.gossipTcp() == Port.BLOCKED) {
+            blocked.add("TCP " + HostPort.text(advertised));
+        }
+        if (checked.gossipUdp() == Port.BLOCKED) {
+            blocked.add("UDP " + HostPort.text(advertised));
+        }
+        if (checked.dataPath() == Port.BLOCKED) {
+            options.host().dataPathAddress().ifPresent(address -> blocked.add("UDP " + HostPort.text(address)));
+        }
+        String observed = checked.report().observed().getAddress().getHostAddress();
+        String cause;
+        if (link.kind() == Link.Kind.PROXY) {
+            cause = "it connects through a proxy";
+        } else if (checked.report().undialable() != 0) {
+            cause = "it uses another IP version";
+        } else if (checked.isTranslated()) {
+            cause = "it is behind NAT, and is seen as " + observed;
+        } else {
+            cause = "a firewall or NAT blocks it";
+        }
+        return cause + ": " + link.peer() + " cannot reach it at " + String.join(", ", blocked);
+    }
+
+    private String obstacle(List<String> withoutSupport) {
+        if (options.pinned()) {
+            return "this node must be reachable, so open or forward these ports, and advertise their address";
+        }
+        if (!context.hasKey()) {
+            return "give the cluster a gossip key, so that the node can work through outbound connections";
+        }
+        if (!withoutSupport.isEmpty()) {
+            return "these members do not support outbound-only nodes: " + String.join(", ", withoutSupport)
+                    + "; upgrade or remove them, and restart this node";
+        }
+        return "it has joined as an ordinary node, so restart it to make it outbound-only";
+    }
+}
