@@ -103,6 +103,7 @@ public final class WarmUp implements AutoCloseable {
     private final BooleanSupplier isCompiling;
     private final UdpBatchSocket untranslated;
     private final PathTable nodePaths;
+    private final Counters counters = new Counters();
 
     /** Creates a warm-up for a node that reaches every peer directly. */
     public WarmUp(Platform.Loop loop) {
@@ -141,7 +142,6 @@ public final class WarmUp implements AutoCloseable {
             if (engine != null) {
                 esp.adopt(associations(), engine);
             }
-            var counters = new Counters();
             var limit = new IcmpErrorLimit();
             var services = new WarmUpServices(counters, limit, SERVED, ENCRYPTED_SERVED);
             var probes = new ProbeStage(vtep(), ProbeStage.Prober.answering(DISCRIMINATOR));
@@ -215,6 +215,11 @@ public final class WarmUp implements AutoCloseable {
             }
             return true;
         }
+    }
+
+    /** Returns the counters of the synthetic traffic. */
+    Counters counters() {
+        return counters;
     }
 
     private void send(PacketBatch batch, OutboundPath path, int network, ForwardingTable table, int round)

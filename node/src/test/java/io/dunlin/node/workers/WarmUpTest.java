@@ -8,8 +8,10 @@ import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.path.Associations;
 import io.dunlin.node.path.IcmpErrorLimit;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.routes.PathTable;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.io.linux.Linux;
@@ -17,6 +19,7 @@ import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.TunDevice;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link WarmUp} and its traffic on loopback, without privileges. */
 @Tag("slow")
@@ -75,6 +79,21 @@ class WarmUpTest {
             assertThat(warmUp.run(() -> rounds.incrementAndGet() > 3, null)).isFalse();
         }
         assertThat(rounds).hasValue(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void coversRelayedPathsOnlyIfTheNodeNeedsThem(boolean isOutboundOnly) throws IOException {
+        var paths = new PathTable(1);
+        paths.setOutboundOnly(isOutboundOnly);
+        var rounds = new AtomicInteger();
+        var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
+        try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), paths)) {
+            warmUp.run(() -> rounds.incrementAndGet() > 500, Associations.fastest());
+            assertThat(warmUp.counters().get(Counter.RELAYED_PACKETS) > 0).isEqualTo(isOutboundOnly);
+            // A few packets miss their service flow on any path.
+            assertThat(warmUp.counters().drops().keySet()).isSubsetOf(DropReason.SERVICE_NO_FLOW);
+        }
     }
 
     /** Covers a JIT compiler that is idle immediately, after a few polls, and never. */

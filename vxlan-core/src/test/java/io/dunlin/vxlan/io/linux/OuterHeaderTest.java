@@ -85,6 +85,23 @@ class OuterHeaderTest {
     }
 
     @Test
+    void aLowTtlAppliesToOneCall() throws IOException {
+        for (boolean ipv4 : new boolean[] {true, false}) {
+            try (var socket = namespace.namespace().call(() -> LinuxUdpSocket.open(ipv4 ? ADDRESS : ADDRESS_6, 4789))) {
+                batch.clear();
+                batch.setPeerPort(Packets.append(batch, ipv4 ? PEER : PEER_6, "datagram"), 5000);
+                assertThat(socket.sendWithTtl(batch, 0, 1, 2)).isTrue();
+                socket.send(batch, 0, 1);
+                batch.clear();
+                Packets.receive(wire, wire::receive, batch, 2);
+                int ttl = ipv4 ? 8 : 7;
+                assertThat(Packets.bytes(batch, 0)[ttl]).isEqualTo((byte) 2);
+                assertThat(Packets.bytes(batch, 1)[ttl]).isEqualTo((byte) 64);
+            }
+        }
+    }
+
+    @Test
     void sendsAndReceivesEcnMarksInTheOuterHeader() throws IOException {
         for (boolean ipv4 : new boolean[] {true, false}) {
             IpAddress own = ipv4 ? ADDRESS : ADDRESS_6;
