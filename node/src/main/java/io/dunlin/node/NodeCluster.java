@@ -5,6 +5,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.addresses.AddressCluster;
@@ -30,7 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops the cluster components of a node: gossip, address allocation, key rotation and data-path probes.
+ * Starts and stops the cluster components of a node: gossip, address allocation, key rotation, data-path probes and NAT traversal.
  * Each runs on its own thread. Thread-safe.
  */
 final class NodeCluster {
@@ -39,6 +40,8 @@ final class NodeCluster {
     private final @Nullable Managers managers;
     private final SecureRandom entropy;
     private final NodeKeyAdapter.DataPathKeys dataPathKeys;
+    private final NodeTraversal traversal;
+    private final PortPolicy ports;
 
     /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
     private volatile @Nullable GossipedAddresses addresses;
@@ -53,18 +56,23 @@ final class NodeCluster {
      * Creates the cluster components without starting them.
      *
      * @param managers the swarm's managers, or null if the nodes coordinate only through gossip
+     * @param requireEncryption installs the security associations even if the node has no encrypted network
      */
     NodeCluster(
             NodeContext context,
+            NodeOptions options,
             ShutdownSequence shutdown,
             @Nullable Managers managers,
             SecureRandom entropy,
-            NodeKeyAdapter.DataPathKeys dataPathKeys) {
+            NodeKeyAdapter.DataPathKeys dataPathKeys,
+            Runnable requireEncryption) {
         this.context = context;
         this.shutdown = shutdown;
         this.managers = managers;
         this.entropy = entropy;
         this.dataPathKeys = dataPathKeys;
+        this.ports = options.ports();
+        this.traversal = new NodeTraversal(context, options, managers, requireEncryption, this::wakeKeys);
     }
 
     /**
@@ -72,7 +80,7 @@ final class NodeCluster {
      *
      * @param onUpdates the callback that receives gossip updates from other nodes, on the gossip thread
      */
-    void start(PortPolicy ports, Consumer<List<ClusterMember.Update>> onUpdates) throws IOException {
+    void start(Consumer<List<ClusterMember.Update>> onUpdates) throws IOException {
         NodeConfig config = context.config();
         context.prober()
                 .watch(
@@ -84,37 +92,40 @@ final class NodeCluster {
             startAddresses(config, AddressCluster.STANDALONE);
             return;
         }
-        var self = NodeRecord.of(
-                config.port(),
-                context.reachedAt(),
-                context.dataPaths().port(),
-                context.prober().discriminator());
+        shutdown.add(ShutdownSequence.Component.PATHS, traversal::stop);
+        RoutingOptions routing = traversal.start(gossip);
+        NodeRecord self = traversal.record();
         GossipConfig withListenAddress = withListenAddress(gossip);
         ClusterMember member = ClusterMember.start(
-                (complete, listener) -> startGossip(complete, listener, ports),
+                (complete, listener) -> startGossip(complete, listener, routing),
                 withListenAddress,
                 self,
                 withAllocationCheck(onUpdates.andThen(this::wakeKeys)),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
+        traversal.onMemberStarted(member, self);
         OpenGossip.risk(member.config()).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, member);
         }
         context.prober()
-                .start(new NodeProbeAdapter(context, member), gossip.profile().probeInterval());
+                .start(
+                        new NodeProbeAdapter(context, member, traversal),
+                        gossip.profile().probeInterval());
     }
 
     /** Starts gossip on the first port that the policy allows and that is not in use. */
-    private Gossip startGossip(GossipConfig config, GossipListener listener, PortPolicy ports) throws IOException {
+    private Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing)
+            throws IOException {
         HostPort listen = config.listen();
         HostPort advertise = config.advertise();
         boolean isFixed = listen.port() == 0 || advertise != null && advertise.port() != 0;
         PortPolicy policy = isFixed ? PortPolicy.FIXED : ports;
         Gossip gossip = PortSearch.gossip(config.name(), policy, listen.port(), GossipConfig.DEFAULT_PORT)
-                .bind(port -> startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener));
+                .bind(port ->
+                        startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener, routing));
         if (!gossip.config().listen().equals(listen)) {
             LOG.info(
                     "node {}: gossip on {} (a free port instead of {})",
@@ -122,13 +133,14 @@ final class NodeCluster {
                     gossip.config().listen(),
                     listen.port());
         }
+        traversal.onGossipStarted(gossip);
         return gossip;
     }
 
     /** Starts gossip on the configured port. If that port belongs to a node with the same name, the search must end. */
-    private Gossip startOnce(GossipConfig config, GossipListener listener) throws IOException {
+    private Gossip startOnce(GossipConfig config, GossipListener listener, RoutingOptions routing) throws IOException {
         try {
-            return context.platform().startGossip(config, listener);
+            return context.platform().startGossip(config, listener, routing);
         } catch (BindException e) {
             if (NameProbe.isRunning(config, entropy)) {
                 throw new IOException(
@@ -206,15 +218,24 @@ final class NodeCluster {
     }
 
     private void wakeKeys(List<ClusterMember.Update> batch) {
-        ClusterKeys currentKeys = keys;
         for (ClusterMember.Update update : batch) {
-            if (currentKeys != null
-                    && update instanceof ClusterMember.Update.Changed(var change)
+            if (update instanceof ClusterMember.Update.Changed(var change)
                     && change.row().table().equals(NodeRecord.TABLE)) {
-                currentKeys.onNodesChanged();
+                wakeKeys();
                 return;
             }
         }
+    }
+
+    private void wakeKeys() {
+        ClusterKeys currentKeys = keys;
+        if (currentKeys != null) {
+            currentKeys.onNodesChanged();
+        }
+    }
+
+    NodeTraversal traversal() {
+        return traversal;
     }
 
     private void onMessage(Bytes message) {
@@ -254,6 +275,7 @@ final class NodeCluster {
      */
     void stop() {
         context.prober().stop();
+        traversal.stop();
         ClusterKeys currentKeys = keys;
         if (currentKeys != null) {
             currentKeys.stop();

@@ -16,6 +16,7 @@ final class NodeNetworks {
     private final NodeSockets sockets;
     private final NodeEncryption encryption;
     private final Map<String, OverlayNetwork> networks = new LinkedHashMap<>();
+    private boolean hasEncryptedPaths;
 
     NodeNetworks(NodeContext node, NodeSockets sockets) {
         this.node = node;
@@ -32,9 +33,16 @@ final class NodeNetworks {
         return encryption;
     }
 
-    /** Returns whether the node is attached to an encrypted network. */
+    /** Installs the cluster's keys from now on, because a path needs them for plain networks too. */
+    void encryptPaths() throws IOException {
+        hasEncryptedPaths = true;
+        encryption.install();
+    }
+
+    /** Returns whether the node is attached to an encrypted network, or has had a path that is not direct. */
     boolean isEncrypting() {
-        return networks.values().stream().anyMatch(network -> network.spec().isEncrypted());
+        return hasEncryptedPaths
+                || networks.values().stream().anyMatch(network -> network.spec().isEncrypted());
     }
 
     List<OverlayNetwork> all() {

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.Member;
+import io.dunlin.node.peers.AnnouncedPeer;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -15,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
     private final NodeContext node;
+    private final NodeTraversal traversal;
 
-    NodePeers(NodeContext node) {
+    NodePeers(NodeContext node, NodeTraversal traversal) {
         this.node = node;
+        this.traversal = traversal;
     }
 
     /**
@@ -51,6 +54,17 @@ public final class NodePeers {
         synchronized (node.lock()) {
             InetSocketAddress free = node.peers().vteps().freePortOf(name);
             return free == null ? OptionalInt.empty() : OptionalInt.of(free.getPort());
+        }
+    }
+
+    /**
+     * Returns whether a node is outbound-only: it cannot be dialed, usually because it is behind NAT. Its
+     * {@link PeerPath#vtep} is then a stand-in address. Returns false if the node is unknown.
+     */
+    public boolean isOutboundOnly(String name) {
+        synchronized (node.lock()) {
+            AnnouncedPeer peer = node.peers().vteps().withPaths(name);
+            return peer != null && peer.paths().isOutboundOnly();
         }
     }
 
@@ -91,13 +105,31 @@ public final class NodePeers {
         return member != null && member.isAlive(name) && node.peers().vtepOf(name) != null;
     }
 
-    /** Returns the path to a peer, with its underlay address in place of a stand-in address. */
+    /** Returns the path to a peer, with its underlay address, if it has one, in place of a stand-in address. */
     private PeerPath path(@Nullable PeerPath probed, GossipedPeers.KnownNode peer) {
         InetSocketAddress free = node.peers().vteps().freePortOf(peer.name());
+        AnnouncedPeer announced = node.peers().vteps().withPaths(peer.name());
+        InetSocketAddress listens =
+                announced == null || announced.isDirect() || announced.listens().isEmpty()
+                        ? free
+                        : announced.listens().getFirst();
+        PeerPath.State direct =
+                probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN;
         return new PeerPath(
-                free == null ? peer.vtep() : IpAddress.of(free.getAddress()),
-                probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN,
+                listens == null ? peer.vtep() : IpAddress.of(listens.getAddress()),
+                pathState(traversal.path(peer.name()), direct),
                 probed == null ? null : probed.lastContact());
+    }
+
+    /** Returns the state of the path in use, which is that of the direct path unless the node has chosen another. */
+    private static PeerPath.State pathState(@Nullable PathStatus chosen, PeerPath.State direct) {
+        if (chosen == null || chosen.kind() == PathStatus.Kind.DIRECT) {
+            return direct;
+        }
+        if (chosen.kind() == PathStatus.Kind.NONE) {
+            return PeerPath.State.BLOCKED;
+        }
+        return chosen.roundTrip() == null ? PeerPath.State.UNKNOWN : PeerPath.State.OPEN;
     }
 
     private Map<String, Member.State> states() {

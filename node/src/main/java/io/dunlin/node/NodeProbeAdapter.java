@@ -2,10 +2,12 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.node.path.ProbeStage;
+import io.dunlin.node.peers.AnnouncedPeer;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.probes.PathProber;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class NodeProbeAdapter implements PathProber.Node {
     private final NodeContext node;
     private final ClusterMember member;
+    private final NodeTraversal traversal;
 
-    NodeProbeAdapter(NodeContext node, ClusterMember member) {
+    NodeProbeAdapter(NodeContext node, ClusterMember member, NodeTraversal traversal) {
+        this.traversal = traversal;
         this.node = node;
         this.member = member;
     }
@@ -36,6 +40,19 @@ final class NodeProbeAdapter implements PathProber.Node {
     @Override
     public boolean isAlive(String name) {
         return member.isAlive(name);
+    }
+
+    @Override
+    public boolean isDirect(String name) {
+        synchronized (node.lock()) {
+            AnnouncedPeer peer = node.peers().vteps().withPaths(name);
+            return !traversal.isOutboundOnly() && (peer == null || peer.isDirect());
+        }
+    }
+
+    @Override
+    public void onSilent(Set<String> names) {
+        traversal.onSilent(names);
     }
 
     @Override

@@ -63,12 +63,21 @@ record NodeProblems(
         return problems;
     }
 
-    private static Optional<Problem> ofPeer(PeerStatus peer) {
+    private Optional<Problem> ofPeer(PeerStatus peer) {
         String subject = "node " + peer.name();
         if (peer.state() == PeerStatus.State.FAILED) {
             return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
         }
         if (peer.path().state() == PeerPath.State.BLOCKED) {
+            boolean isPeerOutboundOnly = node.peers().isOutboundOnly(peer.name());
+            if (isPeerOutboundOnly || node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
+                return Optional.of(
+                        new Problem(
+                                Problem.NODE,
+                                subject,
+                                "no path for workload traffic: " + (isPeerOutboundOnly ? "that" : "this")
+                                        + " node is behind NAT or a firewall, and no member that both nodes reach relays for them"));
+            }
             return Optional.of(new Problem(
                     Problem.NODE,
                     subject,

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.managers.Managers;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -159,7 +161,8 @@ public final class OverlayNode implements AutoCloseable {
                     HealthChecks.probeExecutor(),
                     context.errors());
             shutdown.add(ShutdownSequence.Component.HEALTH, health::stop);
-            this.cluster = new NodeCluster(context, shutdown, managers, ENTROPY.get(), this::derive);
+            this.cluster = new NodeCluster(
+                    context, options, shutdown, managers, ENTROPY.get(), this::derive, this::encryptPaths);
             report.include(new NodeProblems(
                     this,
                     context.errors(),
@@ -167,7 +170,8 @@ public final class OverlayNode implements AutoCloseable {
                     managers == null ? _ -> false : managers::isRemoved,
                     this::outdatedMembers,
                     System::currentTimeMillis));
-            cluster.start(options.ports(), this::learn);
+            report.include(cluster.traversal()::problems);
+            cluster.start(this::learn);
         } catch (IOException | RuntimeException e) {
             shutdown.run();
             throw e;
@@ -337,6 +341,16 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
+    private void encryptPaths() {
+        synchronized (context.lock()) {
+            try {
+                networks.encryptPaths();
+            } catch (IOException e) {
+                context.errors().record("cannot install the security associations of encrypted paths", e);
+            }
+        }
+    }
+
     /**
      * Returns the security associations in use, <em>including their secret keys</em>, as rows of Wireshark's ESP SA
      * table. Give them only to someone who is authorized to decrypt the node's traffic. The result is a snapshot: to
@@ -367,6 +381,11 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns the key rotation state, or empty if the node does not use encrypted gossip. */
     public Optional<KeysStatus> keys() {
         return cluster.keys().map(ClusterKeys::status);
+    }
+
+    /** Returns how the keys shared with each peer are protected, by name. Peers without keys are absent. */
+    public Map<String, KeyProtection> keyProtection() {
+        return cluster.keys().map(ClusterKeys::protection).orElse(Map.of());
     }
 
     /**
@@ -456,12 +475,12 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
-        return new NodePeers(context);
+        return new NodePeers(context, cluster.traversal());
     }
 
     /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */
     public NodePaths paths() {
-        return new NodePaths(context);
+        return new NodePaths(context, cluster.traversal());
     }
 
     private List<String> outdatedMembers() {
@@ -478,6 +497,7 @@ public final class OverlayNode implements AutoCloseable {
         context.change(() -> {
             if (!closed) {
                 batch.forEach(this::learn);
+                cluster.traversal().publishPeers();
                 networks.adoptOlderServices();
                 context.peers().logMembershipChanges();
             }

@@ -12,6 +12,8 @@ final class ShutdownSequence {
     enum Component {
         /** The path prober, which uses gossip and the workers. */
         PROBES,
+        /** The search for paths, which uses gossip and the workers. */
+        PATHS,
         /** Key rotation, which installs keys in gossip and the workers. */
         KEY_ROTATION,
         /** Address allocation, whose requests and responses travel over gossip. */

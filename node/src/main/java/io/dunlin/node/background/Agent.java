@@ -83,6 +83,16 @@ public final class Agent<M> {
         }
     }
 
+    /** Queues a task to run once after a delay. Does nothing once the agent has stopped. Thread-safe. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
+    public void schedule(Duration delay, Runnable task) {
+        try {
+            thread.schedule(() -> runGuarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // the agent has stopped; the task can be discarded, because no caller waits for it
+        }
+    }
+
     /** Runs a task immediately, and then periodically with a fixed delay between runs. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
     public void repeat(Duration delay, Runnable task) {

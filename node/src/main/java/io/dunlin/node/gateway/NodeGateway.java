@@ -4,6 +4,7 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -41,6 +42,11 @@ public final class NodeGateway {
     /** Registers an overlay network of the node, and blocks egress to its subnets through all gateways. */
     public void opened(Vni network, List<Cidr> subnets) {
         policy.opened(network, subnets);
+    }
+
+    /** Returns whether an address is in a subnet of one of the node's networks. The caller need not hold the lock. */
+    public boolean isOverlay(IpAddress address) {
+        return policy.isOverlay(address.high(), address.low());
     }
 
     public void closed(Vni network) {

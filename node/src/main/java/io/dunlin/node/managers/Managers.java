@@ -1,5 +1,6 @@
 package io.dunlin.node.managers;
 
+import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.addresses.AddressAuthority;
@@ -64,6 +65,17 @@ public interface Managers {
     default List<InetSocketAddress> managerAddresses() {
         return List.of();
     }
+
+    /** Receives the server to which the managers' port hands over link connections, once gossip has started. */
+    default void onLinkServer(LinkServer server) {}
+
+    /**
+     * Called on an outbound-only node when its links or its own address change. Must not block.
+     *
+     * @param dialed the remote addresses of the links that the node has dialed, which also lead to the managers
+     * @param hasRoamed whether the node's own address has changed, so that its other connections are stale
+     */
+    default void onHomeLinks(List<HostPort> dialed, boolean hasRoamed) {}
 
     /** Stops sending requests to the managers. The node's allocations remain in the swarm's state. Idempotent. */
     void stop();

@@ -13,12 +13,15 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
+import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -123,7 +126,7 @@ public final class ClusterMember implements AutoCloseable {
             }
         };
         var member = new ClusterMember(starter.start(withTables, listener), learn);
-        member.put(member.nodes, config.name(), self.encode());
+        member.announce(self);
         member.watch(member.nodes);
         member.watch(member.endpoints);
         member.watch(member.services);
@@ -199,6 +202,11 @@ public final class ClusterMember implements AutoCloseable {
         pending.forEach((name, isEqual) -> results.put(
                 name, isEqual.state() == Future.State.SUCCESS && isEqual.resultNow() && undelivered.get() == 0));
         return Map.copyOf(results);
+    }
+
+    /** Replaces the announcement of this node. */
+    public void announce(NodeRecord self) {
+        put(nodes, gossip.config().name(), self.encode());
     }
 
     /** Announces an endpoint. */
@@ -350,9 +358,12 @@ public final class ClusterMember implements AutoCloseable {
         return false;
     }
 
-    /** Returns the address at which other members reach this one. */
+    /** Returns the address at which other members reach this one, or the bound address if it is outbound-only. */
     public InetSocketAddress address() {
-        return gossip.local().address();
+        InetSocketAddress advertised = gossip.local().address();
+        return StandInAddress.is(IpAddress.of(advertised.getAddress()).high())
+                ? gossip.routing().map(Routing::boundAddress).orElse(advertised)
+                : advertised;
     }
 
     /** Stops gossip without announcing a leave, to simulate a crash in tests. */

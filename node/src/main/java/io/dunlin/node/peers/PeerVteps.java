@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the VTEP address by which this node knows each peer. An ordinary peer is known by an underlay address from its
  * node record. A peer on a free port may share its underlay address with other nodes, and is known by its
- * {@link StandInAddress}. Guarded by the node's lock.
+ * {@link StandInAddress}. So is a peer that only a path can reach: one that is outbound-only or has the other IP
+ * version, or whose address equals the private address of this outbound-only node. Guarded by the node's lock.
  */
 public final class PeerVteps {
     /**
@@ -44,6 +47,13 @@ public final class PeerVteps {
     private final Set<String> outdated = new TreeSet<>();
     private boolean hasChanged;
 
+    /** The peers that support paths, by name. */
+    private final Map<String, AnnouncedPeer> withPaths = new HashMap<>();
+
+    private boolean havePathsChanged;
+    private boolean supportsPaths;
+    private BooleanSupplier isOutboundOnly = () -> false;
+
     private record Listener(IpAddress standIn, InetSocketAddress address, long generation, boolean hasFailed) {}
 
     /**
@@ -62,6 +72,16 @@ public final class PeerVteps {
         this.rejections = rejections;
     }
 
+    /**
+     * Accepts the peers that only a path can reach. Must be called before gossip starts.
+     *
+     * @param outboundOnly whether this node is outbound-only, which it knows before the first record arrives
+     */
+    public void enablePaths(BooleanSupplier outboundOnly) {
+        isOutboundOnly = outboundOnly;
+        supportsPaths = true;
+    }
+
     /** Processes a peer's node record, and returns the peer's VTEP address, or null if the record is rejected. */
     @Nullable
     IpAddress announced(Row row) {
@@ -71,9 +91,53 @@ public final class PeerVteps {
         if (node == null || !isCompatible(owner, node)) {
             return null;
         }
+        NodeRecord.Paths paths = supportsPaths ? node.paths() : null;
+        IpAddress direct = paths != null && paths.isOutboundOnly() ? null : directVtep(row, node);
+        if (paths != null && (direct != null || needsPath(node, paths))) {
+            IpAddress vtep = direct != null ? direct : StandInAddress.of(owner);
+            withPaths.put(owner, new AnnouncedPeer(owner, vtep, paths, listens(node, paths), direct != null, false));
+            havePathsChanged = true;
+            return vtep;
+        }
+        if (direct == null) {
+            rejections.reject(
+                    ClusterStats.Refusal.VTEP,
+                    owner,
+                    "none of its VTEPs " + addresses(node) + " is usable from " + dataPath);
+        }
+        return direct;
+    }
+
+    private static List<IpAddress> addresses(NodeRecord node) {
         NodeRecord.FreePort free = node.freePort();
-        List<IpAddress> candidates = free == null ? node.vteps() : free.addresses();
-        for (IpAddress address : candidates) {
+        return free == null ? node.vteps() : free.addresses();
+    }
+
+    /** Returns whether a peer without a usable address is nevertheless a valid one, which a path can reach. */
+    private boolean needsPath(NodeRecord node, NodeRecord.Paths paths) {
+        return paths.isOutboundOnly()
+                || addresses(node).stream()
+                        .anyMatch(address -> isUnicast(address)
+                                && (isOutboundOnly.getAsBoolean() || address.isIpv4() != dataPath.isIpv4()));
+    }
+
+    private List<InetSocketAddress> listens(NodeRecord node, NodeRecord.Paths paths) {
+        if (paths.isOutboundOnly()) {
+            return List.of();
+        }
+        NodeRecord.FreePort free = node.freePort();
+        int port = free == null ? node.port() : free.port();
+        return Stream.concat(addresses(node).stream(), paths.otherAddresses().stream())
+                .filter(address -> isUnicast(address) && hasSameScope(address))
+                .map(address -> new InetSocketAddress(address.toInetAddress(), port))
+                .toList();
+    }
+
+    /** Returns the VTEP of a peer that this node can send to directly, or null if it has no usable address. */
+    private @Nullable IpAddress directVtep(Row row, NodeRecord node) {
+        String owner = row.owner();
+        NodeRecord.FreePort free = node.freePort();
+        for (IpAddress address : addresses(node)) {
             if (!isUsable(address, free != null)) {
                 continue;
             }
@@ -88,8 +152,6 @@ public final class PeerVteps {
             hasChanged = true;
             return standIn;
         }
-        rejections.reject(
-                ClusterStats.Refusal.VTEP, owner, "none of its VTEPs " + candidates + " is usable from " + dataPath);
         return null;
     }
 
@@ -143,19 +205,27 @@ public final class PeerVteps {
     }
 
     private boolean isUsable(IpAddress vtep, boolean isPeerOnFreePort) {
-        InetAddress address = vtep.toInetAddress();
         boolean isOwn = vtep.equals(dataPath) || vtep.equals(reachedAt);
         return vtep.isIpv4() == dataPath.isIpv4()
-                && (!isOwn || isOnFreePort || isPeerOnFreePort)
-                && !StandInAddress.is(vtep.high())
-                && !address.isAnyLocalAddress()
-                && !address.isMulticastAddress()
-                && address.isLoopbackAddress() == dataPath.toInetAddress().isLoopbackAddress();
+                && (!isOwn || !isOutboundOnly.getAsBoolean() && (isOnFreePort || isPeerOnFreePort))
+                && isUnicast(vtep)
+                && hasSameScope(vtep);
+    }
+
+    private static boolean isUnicast(IpAddress vtep) {
+        InetAddress address = vtep.toInetAddress();
+        return !StandInAddress.is(vtep.high()) && !address.isAnyLocalAddress() && !address.isMulticastAddress();
+    }
+
+    private boolean hasSameScope(IpAddress vtep) {
+        return vtep.toInetAddress().isLoopbackAddress()
+                == dataPath.toInetAddress().isLoopbackAddress();
     }
 
     /** Records that a peer has failed. It keeps its port until another peer announces that port. */
     void failed(String owner) {
         outdated.remove(owner);
+        havePathsChanged |= withPaths.computeIfPresent(owner, (_, peer) -> peer.failed()) != null;
         Listener before = listeners.get(owner);
         if (before != null) {
             listeners.put(owner, new Listener(before.standIn(), before.address(), before.generation(), true));
@@ -166,6 +236,20 @@ public final class PeerVteps {
     void forget(String owner) {
         outdated.remove(owner);
         hasChanged |= listeners.remove(owner) != null;
+        havePathsChanged |= withPaths.remove(owner) != null;
+    }
+
+    /** Returns a peer that supports paths, or null for any other peer. */
+    public @Nullable AnnouncedPeer withPaths(String owner) {
+        return withPaths.get(owner);
+    }
+
+    /** Passes on the peers that support paths, if they have changed since the last call. */
+    public void publishPaths(Consumer<List<AnnouncedPeer>> listener) {
+        if (havePathsChanged) {
+            havePathsChanged = false;
+            listener.accept(List.copyOf(withPaths.values()));
+        }
     }
 
     /** Returns the address and port of a peer that listens on a free port, or null for any other peer. */

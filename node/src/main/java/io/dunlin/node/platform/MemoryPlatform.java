@@ -3,6 +3,7 @@ package io.dunlin.node.platform;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.MemoryNetwork;
 import io.dunlin.vxlan.io.MemoryUnderlay;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -46,7 +47,12 @@ public final class MemoryPlatform extends PortablePlatform {
     }
 
     @Override
-    public Gossip startGossip(GossipConfig config, GossipListener listener) throws IOException {
+    public Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing) throws IOException {
         return Gossip.startInMemory(config, listener, gossip);
+    }
+
+    @Override
+    public boolean hasLinks() {
+        return false;
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.node.platform;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -133,8 +134,14 @@ public interface Platform {
     record Loop(UdpBatchSocket socket, PacketDevice device, PacketDevice workload, BooleanSupplier isCompiling) {}
 
     /** Starts the node's gossip protocol. */
-    default Gossip startGossip(GossipConfig config, GossipListener listener) throws IOException {
-        return Gossip.start(config, listener);
+    default Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing)
+            throws IOException {
+        return Gossip.startRouted(config, listener, routing);
+    }
+
+    /** Returns whether gossip has links on this platform. Without them, nodes use only direct paths. */
+    default boolean hasLinks() {
+        return true;
     }
 
     /**

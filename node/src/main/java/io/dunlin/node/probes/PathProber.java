@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -44,6 +46,12 @@ public final class PathProber implements ProbeStage.Prober {
         /** Returns whether gossip considers the node alive and does not suspect it. */
         boolean isAlive(String name);
 
+        /** Returns whether this node and the named one send to each other's advertised addresses, if those are open. */
+        boolean isDirect(String name);
+
+        /** Receives the names of the peers that do not respond to probes, whenever they change. Does not block. */
+        void onSilent(Set<String> names);
+
         /** Sends probes. Does not block. */
         void sendProbes(List<ProbeStage.Probe> probes);
     }
@@ -55,7 +63,7 @@ public final class PathProber implements ProbeStage.Prober {
         int mtuTo(IpAddress vtep) throws IOException;
     }
 
-    private record Response(IpAddress sender, int number) {}
+    private record Response(IpAddress sender, int number, long nanos) {}
 
     private final String name;
     private final IpAddress localAddress;
@@ -75,7 +83,12 @@ public final class PathProber implements ProbeStage.Prober {
     private @Nullable PeerPaths paths;
     private List<Row> seen = List.of();
     private boolean isComplete;
+    private @Nullable Node started;
+    private Set<String> silent = Set.of();
+    private final Pings pings = new Pings();
 
+    private volatile boolean watchesAddress = true;
+    private volatile Map<String, Duration> roundTrips = Map.of();
     private volatile Map<String, PeerPath> known = Map.of();
 
     /**
@@ -115,7 +128,10 @@ public final class PathProber implements ProbeStage.Prober {
      * @param gossipInterval the probe interval of the gossip failure detector
      */
     public void start(Node node, Duration gossipInterval) {
-        agent.execute(() -> paths = new PeerPaths(gossipInterval.multipliedBy(2), interfaceMtu, random));
+        agent.execute(() -> {
+            paths = new PeerPaths(gossipInterval.multipliedBy(2), interfaceMtu, random);
+            started = node;
+        });
         agent.repeat(TICK, () -> tick(node));
     }
 
@@ -138,7 +154,16 @@ public final class PathProber implements ProbeStage.Prober {
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll(standIns::isUnmapped));
         var watch = new UnderlayWatch(
                 localAddress, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
-        agent.repeat(UnderlayWatch.POLL_INTERVAL, watch::poll);
+        agent.repeat(UnderlayWatch.POLL_INTERVAL, () -> {
+            if (watchesAddress) {
+                watch.poll();
+            }
+        });
+    }
+
+    /** Stops warning about the node's own address, because the node follows changes of that address. Thread-safe. */
+    public void stopWatchingAddress() {
+        watchesAddress = false;
     }
 
     private PathSizes known() {
@@ -157,16 +182,14 @@ public final class PathProber implements ProbeStage.Prober {
 
     @Override
     public void onResponse(IpAddress sender, int number) {
-        agent.submit(new Response(sender, number));
+        agent.submit(new Response(sender, number, nanoClock.getAsLong()));
     }
 
     private void handleResponse(Response response) {
+        pings.onResponse(response.sender, response.number, response.nanos);
         if (paths != null) {
             paths.onResponse(
-                    response.sender,
-                    response.number,
-                    nanoClock.getAsLong(),
-                    Instant.ofEpochMilli(wallClock.getAsLong()));
+                    response.sender, response.number, response.nanos, Instant.ofEpochMilli(wallClock.getAsLong()));
         }
     }
 
@@ -183,6 +206,12 @@ public final class PathProber implements ProbeStage.Prober {
         }
         current.sizes().forEach(known()::found);
         known = current.all();
+        roundTrips = current.roundTrips();
+        Set<String> stillSilent = current.silent();
+        if (!stillSilent.equals(silent)) {
+            silent = stillSilent;
+            node.onSilent(stillSilent);
+        }
         messages.blocked(current.drainBlocked()).forEach(message -> PEERS.warn("node {}: {}", name, message));
         messages.recovered(current.drainRecovered()).forEach(message -> PEERS.info("node {}: {}", name, message));
     }
@@ -215,6 +244,9 @@ public final class PathProber implements ProbeStage.Prober {
                 isComplete = false; // The peer's gossip announcement has not been processed yet, or was rejected.
                 continue;
             }
+            if (!node.isDirect(row.owner())) {
+                continue;
+            }
             int number = NodeRecord.decode(row.value())
                     .map(NodeRecord::discriminator)
                     .orElse(0);
@@ -226,6 +258,32 @@ public final class PathProber implements ProbeStage.Prober {
     /** Returns the data-path reachability of each other node, keyed by node name. Thread-safe. */
     public Map<String, PeerPath> paths() {
         return known;
+    }
+
+    /** Returns the latest round-trip time of the direct path to a node, or null if there is none. Thread-safe. */
+    public @Nullable Duration roundTrip(String peer) {
+        return roundTrips.get(peer);
+    }
+
+    /**
+     * Sends one probe to a node. Thread-safe.
+     *
+     * @return the round-trip time. It never completes if there is no response, and the caller must then cancel it
+     */
+    public CompletableFuture<Duration> ping(String peer) {
+        var result = new CompletableFuture<Duration>();
+        agent.execute(() -> {
+            if (paths == null || started == null) {
+                return;
+            }
+            updatePeers(paths, started, nanoClock.getAsLong());
+            ProbeStage.Probe probe = paths.extraProbe(peer);
+            if (probe != null) {
+                pings.add(probe, nanoClock.getAsLong(), result);
+                started.sendProbes(List.of(probe));
+            }
+        });
+        return result;
     }
 
     /**

@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class PeerPaths {
     /** The number of consecutive lost probes after which a path counts as blocked. */
     static final int MAX_CONSECUTIVE_LOSSES = 5;
+
+    /**
+     * The number of consecutive lost probes after which the node looks for another path. A single loss is common,
+     * because a new peer ignores probes until it has learned of this node.
+     */
+    static final int LOSSES_BEFORE_SEARCH = 2;
 
     /**
      * The delay between a probe response and the next probe to that peer, with ±25% jitter. In a large cluster the
@@ -78,6 +86,15 @@ final class PeerPaths {
 
         @Nullable
         Instant lastContact;
+
+        @Nullable
+        Duration roundTrip;
+
+        /** The send time of the pending probe. */
+        long sentNanos;
+
+        /** Whether the pending probe repeats an unanswered one, so that a response cannot be timed. */
+        boolean isRepeated;
 
         long dueNanos;
         boolean isWaiting;
@@ -133,10 +150,7 @@ final class PeerPaths {
     }
 
     private void add(Peer peer, @Nullable Path before, long nowNanos) {
-        int number = random.nextInt() & ~SizeSearch.MAX_SIZES;
-        while (number == 0 || byNumber.containsKey(number)) {
-            number = random.nextInt() & ~SizeSearch.MAX_SIZES;
-        }
+        int number = unusedNumber();
         var path = new Path(peer, number, nowNanos, interfaceMtu);
         if (before != null) {
             byNumber.remove(before.number);
@@ -150,6 +164,22 @@ final class PeerPaths {
         }
         paths.put(peer.name, path);
         byNumber.put(number, path);
+    }
+
+    private int unusedNumber() {
+        int number = random.nextInt() & ~SizeSearch.MAX_SIZES;
+        while (number == 0 || byNumber.containsKey(number)) {
+            number = random.nextInt() & ~SizeSearch.MAX_SIZES;
+        }
+        return number;
+    }
+
+    /** Returns a probe with its own identifier, or null if the peer is unknown or does not respond to probes. */
+    ProbeStage.@Nullable Probe extraProbe(String name) {
+        Path path = paths.get(name);
+        return path == null || path.peer.discriminator == 0
+                ? null
+                : new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, unusedNumber(), path.round);
     }
 
     /**
@@ -169,6 +199,8 @@ final class PeerPaths {
             probes.add(new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, path.number, path.round));
             addPaddedProbes(probes, path, nowNanos);
             path.round = path.round + 1 & Integer.MAX_VALUE;
+            path.sentNanos = nowNanos;
+            path.isRepeated = path.isWaiting;
             path.isWaiting = true;
             path.dueNanos = nowNanos + (path.state == State.BLOCKED ? jitteredInterval() : timeoutNanos);
             paths.remove(path.peer.name);
@@ -249,8 +281,30 @@ final class PeerPaths {
         path.lost = 0;
         if (path.isWaiting) {
             path.isWaiting = false;
+            if (!path.isRepeated) {
+                path.roundTrip = Duration.ofNanos(nowNanos - path.sentNanos);
+            }
             path.dueNanos = nowNanos + nextDelay(path);
         }
+    }
+
+    /** Returns the names of the peers that have stopped responding, including those not yet reported as blocked. */
+    Set<String> silent() {
+        return paths.values().stream()
+                .filter(path -> path.state == State.BLOCKED || path.lost >= LOSSES_BEFORE_SEARCH)
+                .map(path -> path.peer.name)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the latest round-trip time of each peer that has one. */
+    Map<String, Duration> roundTrips() {
+        var times = new HashMap<String, Duration>();
+        paths.forEach((name, path) -> {
+            if (path.roundTrip != null && path.state == State.OPEN) {
+                times.put(name, path.roundTrip);
+            }
+        });
+        return Map.copyOf(times);
     }
 
     /** Returns the probed path MTU of each VTEP that is reachable on the data path. */

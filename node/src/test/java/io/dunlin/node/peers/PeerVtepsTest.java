@@ -3,12 +3,14 @@ package io.dunlin.node.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats.Refusal;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -116,5 +118,42 @@ class PeerVtepsTest {
 
         ordinary.announced(row("d", 5, HOST, 46_000));
         assertThat(rejections.counts()).isEqualTo(Map.of(Refusal.VTEP, 1L));
+    }
+
+    private static Row withPaths(String owner, IpAddress address, boolean isOutboundOnly) {
+        var paths = new NodeRecord.Paths(Bytes.wrap(new byte[32]), isOutboundOnly, true, 1500, List.of());
+        return row(owner, 1, NodeRecord.of(PORT, address, PORT, 1).with(paths));
+    }
+
+    @Test
+    void peersThatOnlyAPathCanReachGetStandInsIfThisNodeSupportsPaths() {
+        IpAddress six = IpAddress.parse("2001:db8::6");
+        assertThat(ordinary.announced(withPaths("a", HOST, true))).isNull();
+        assertThat(ordinary.announced(withPaths("b", six, false))).isNull();
+
+        ordinary.enablePaths(() -> false);
+        assertThat(ordinary.announced(withPaths("a", HOST, true))).isEqualTo(A);
+        assertThat(ordinary.announced(withPaths("b", six, false))).isEqualTo(B);
+        assertThat(ordinary.announced(withPaths("c", HOST, false))).isEqualTo(HOST);
+        assertThat(ordinary.announced(withPaths("twin", OWN, false))).isNull();
+        assertThat(ordinary.announced(row("released", 1, six, PORT))).isNull();
+        assertThat(standIns()).as("none of them is on a free port").isEmpty();
+
+        var peers = new ArrayList<AnnouncedPeer>();
+        ordinary.failed("b");
+        ordinary.forget("c");
+        ordinary.publishPaths(peers::addAll);
+        ordinary.publishPaths(peers::addAll);
+        assertThat(peers)
+                .extracting(peer ->
+                        peer.name() + " " + peer.listens().size() + " " + peer.isDirect() + " " + peer.hasFailed())
+                .containsExactlyInAnyOrder("a 0 false false", "b 1 false true");
+    }
+
+    @Test
+    void anOutboundOnlyNodeDoesNotMistakeAPeerWithItsPrivateAddressForItself() {
+        onFreePort.enablePaths(() -> true);
+        assertThat(onFreePort.announced(withPaths("a", OWN, false))).isEqualTo(A);
+        assertThat(onFreePort.announced(withPaths("b", OWN, true))).isEqualTo(B);
     }
 }

@@ -192,4 +192,21 @@ class PeerPathsTest {
         pass(100 + UNTIL_BLOCKED);
         assertThat(events).containsExactly("n7 blocked");
     }
+
+    @Test
+    void aPeerCountsAsSilentAfterTwoLostProbesAndUntilItAnswers() {
+        cut.add("b");
+        meet(B, C);
+        pass(3);
+        assertThat(paths.silent()).isEmpty();
+        pass(2);
+        assertThat(paths.silent()).containsExactly("b");
+        assertThat(events).isEmpty();
+        cut.clear();
+        pass(2);
+        assertThat(paths.silent()).isEmpty();
+        assertThat(paths.roundTrips())
+                .as("the response to a repeated probe is not timed")
+                .containsOnlyKeys("c");
+    }
 }

@@ -163,8 +163,32 @@ class GossipedRecordsTest {
     }
 
     @Test
+    void aNodeRecordSaysHowPathsReachTheNode() {
+        String key = "5a".repeat(32);
+        String relay = "04" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "15" + key + "05dc" + "01"
+                + "06fd000000000000000000000000000001";
+        String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "0d" + key + "0500" + "00";
+        var relayRecord = NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 4789, 0x7fcafe01)
+                .with(new NodeRecord.Paths(bytes(key), false, true, 1500, List.of(IpAddress.parse("fd00::1"))));
+        var outboundOnlyRecord =
+                FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, false, 1280, List.of()));
+        assertThat(relayRecord.encode()).isEqualTo(bytes(relay));
+        assertThat(NodeRecord.decode(bytes(relay))).contains(relayRecord);
+        assertThat(outboundOnlyRecord.encode()).isEqualTo(bytes(outboundOnly));
+        assertThat(NodeRecord.decode(bytes(outboundOnly))).contains(outboundOnlyRecord);
+        assertThat(NodeRecord.decode(bytes("05" + relay.substring(2) + "cafe"))).contains(relayRecord);
+        for (int length = 0; length < relay.length(); length += 2) {
+            assertThat(NodeRecord.decode(bytes(relay.substring(0, length)))).isEmpty();
+        }
+        assertThat(NodeRecord.decode(bytes(relay + "00"))).isEmpty();
+        assertThat(NodeRecord.decode(bytes(relay.replace("05dc", "0043"))))
+                .as("an MTU below 68")
+                .isEmpty();
+    }
+
+    @Test
     void readsTheKnownPrefixOfALaterVersion() {
-        assertThat(NodeRecord.decode(bytes("04" + FREE_PORT_NODE.substring(2) + "cafe")))
+        assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
         assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "cafe")))
                 .contains(CONTAINER_RECORD);

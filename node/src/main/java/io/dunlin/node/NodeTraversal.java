@@ -1,0 +1,339 @@
+package io.dunlin.node;
+
+import static io.dunlin.node.background.NodeLog.LOG;
+
+import io.dunlin.gossip.Gossip;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.routing.Routing;
+import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.managers.LinkSetup;
+import io.dunlin.node.managers.Managers;
+import io.dunlin.node.nat.PathAgent;
+import io.dunlin.node.nat.PathReports;
+import io.dunlin.node.nat.RoutingHost;
+import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.routes.RelayLimits;
+import io.dunlin.node.traversal.NatReport;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the components with which a node works behind NAT, and reaches other nodes that do. {@link PathAgent}
+ * describes the flow. Without a gossip key there is no agent, and the node only finds out whether it can be dialed.
+ * Thread-safe; gossip may call it before {@link #onGossipStarted}.
+ */
+final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
+    private final NodeContext context;
+    private final NodeOptions options;
+    private final @Nullable Managers managers;
+    private final Runnable requireEncryption;
+    private final Runnable wakeKeys;
+
+    /** Assigned once, before gossip starts. */
+    private volatile @Nullable PathAgent agent;
+
+    private volatile @Nullable Routing routing;
+    private volatile int gossipPort;
+    private volatile boolean isOutboundOnly;
+    private volatile List<IpAddress> otherAddresses = List.of();
+
+    // Guarded by this.
+    private @Nullable ClusterMember member;
+    private @Nullable NodeRecord announced;
+    private List<HostPort> homeLinks = List.of();
+    private String warning = "";
+
+    /**
+     * Creates the assembly without starting anything.
+     *
+     * @param requireEncryption installs the security associations, under the node's lock
+     * @param wakeKeys continues key agreement at once, without blocking
+     */
+    NodeTraversal(
+            NodeContext context,
+            NodeOptions options,
+            @Nullable Managers managers,
+            Runnable requireEncryption,
+            Runnable wakeKeys) {
+        this.context = context;
+        this.options = options;
+        this.managers = managers;
+        this.requireEncryption = requireEncryption;
+        this.wakeKeys = wakeKeys;
+    }
+
+    /** Starts the components that gossip calls, and returns the options with which to start gossip. */
+    RoutingOptions start(GossipConfig gossip) {
+        RelayOptions relay = options.relay();
+        if (gossip.keyRing() != null && context.platform().hasLinks()) {
+            var created = new PathAgent(
+                    context.name(),
+                    new PathAgent.Underlay(context.dataPath(), context.reachedAt(), context.underlayMtu()),
+                    this,
+                    context.dataPaths(),
+                    context.entropy(),
+                    context.nanoClock(),
+                    context.errors());
+            agent = created;
+            context.peers().vteps().enablePaths(() -> isOutboundOnly);
+            if (relay.isEnabled()) {
+                context.dataPaths().paths().setRelayLimits(new RelayLimits(relay.maxPairs(), relay.bytesPerSecond()));
+            }
+            created.start();
+        }
+        var host = new RoutingHost(context.reachedAt(), context.dataPaths(), agent, this);
+        context.dataPaths().paths().setControlListener(host);
+        return new RoutingOptions(
+                host,
+                LinkSetup.of(options.links()),
+                managers == null ? List::of : managers::linkSeeds,
+                managers != null && managers.isPinned(),
+                relay.isEnabled());
+    }
+
+    /** Returns the record that describes this node to its peers. */
+    NodeRecord record() {
+        var ordinary = NodeRecord.of(
+                context.config().port(),
+                context.reachedAt(),
+                context.dataPaths().port(),
+                context.prober().discriminator());
+        PathAgent current = agent;
+        return current == null
+                ? ordinary
+                : ordinary.with(new NodeRecord.Paths(
+                        Bytes.wrap(current.publicKey()),
+                        isOutboundOnly,
+                        options.relay().isEnabled(),
+                        context.underlayMtu(),
+                        isOutboundOnly ? List.of() : otherAddresses));
+    }
+
+    void onGossipStarted(Gossip gossip) {
+        Routing started = gossip.routing().orElse(null);
+        if (started == null) {
+            return;
+        }
+        HostPort advertise = gossip.config().advertise();
+        gossipPort = advertise != null && advertise.port() != 0
+                ? advertise.port()
+                : started.boundAddress().getPort();
+        routing = started;
+        if (managers != null) {
+            started.linkServer().serveManagers(managers::managerAddresses);
+            managers.onLinkServer(started.linkServer());
+        }
+        onLinksChanged();
+        refreshAgent();
+    }
+
+    /**
+     * Takes over the announcement of the node.
+     *
+     * @param first the record that the member has announced, which the dial-back check may have outdated
+     */
+    synchronized void onMemberStarted(ClusterMember started, NodeRecord first) {
+        member = started;
+        announced = first;
+        announce();
+    }
+
+    private synchronized void announce() {
+        NodeRecord record = record();
+        if (member != null && !record.equals(announced)) {
+            announced = record;
+            member.announce(record);
+        }
+    }
+
+    private void refreshAgent() {
+        PathAgent current = agent;
+        if (current != null) {
+            current.refresh();
+        }
+    }
+
+    /** Passes changed node records to the agent. The caller must hold the node's lock. */
+    void publishPeers() {
+        PathAgent current = agent;
+        if (current != null) {
+            context.peers().vteps().publishPaths(current::setPeers);
+        }
+    }
+
+    /** Looks for other routes, for packets and for gossip, to the peers that do not respond on their direct path. */
+    void onSilent(Set<String> names) {
+        PathAgent current = agent;
+        Routing gossip = routing;
+        if (current != null && gossip != null) {
+            current.setSilent(names);
+            names.forEach(gossip::checkRoute);
+        }
+    }
+
+    @Nullable
+    PathAgent agent() {
+        return agent;
+    }
+
+    /** Returns the path that the agent has chosen, or null if either node supports only the direct path. */
+    @Nullable
+    PathStatus path(String peer) {
+        PathAgent current = agent;
+        return current == null ? null : current.path(peer);
+    }
+
+    Reachability reachability() {
+        Routing current = routing;
+        if (current == null) {
+            return Reachability.UNKNOWN;
+        }
+        PathAgent paths = agent;
+        NatReport nat = paths == null ? new NatReport(NatReport.Type.UNKNOWN, List.of()) : paths.nat();
+        return PathReports.reachability(
+                context.name(), current, nat, gossipPort, context.dataPaths().port());
+    }
+
+    /** Returns the problems that concern this node's own reachability. */
+    List<Problem> problems() {
+        Reachability own = reachability();
+        String obstacle = PathReports.obstacle(context.reachedAt(), own.observedAddress());
+        if (own.state() == Reachability.State.UNREACHABLE) {
+            return List.of(new Problem(Problem.NODE, "this node", obstacle + ": " + own.reason()));
+        }
+        if (own.state() != Reachability.State.OUTBOUND_ONLY) {
+            return List.of();
+        }
+        if (own.homes().isEmpty()) {
+            return List.of(new Problem(Problem.NODE, "this node", obstacle + ", and it has no link to any member"));
+        }
+        return own.membersWithoutSupport().stream()
+                .map(name -> new Problem(
+                        Problem.NODE,
+                        "node " + name,
+                        "its version cannot reach this node, which is behind NAT or a firewall: upgrade that node"))
+                .toList();
+    }
+
+    /** Stops the agent. The caller must not hold the node's lock. Idempotent. */
+    void stop() {
+        PathAgent current = agent;
+        if (current != null) {
+            current.stop();
+        }
+    }
+
+    @Override
+    public synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
+        String obstacle = PathReports.obstacle(context.reachedAt(), check.observed());
+        switch (check.state()) {
+            case OUTBOUND_ONLY -> becomeOutboundOnly(obstacle);
+            case UNREACHABLE -> {
+                String next = obstacle + ": " + check.reason();
+                if (!next.equals(warning)) {
+                    LOG.warn("node {}: {}", context.name(), next);
+                }
+                warning = next;
+            }
+            case REACHABLE, UNKNOWN -> warning = "";
+        }
+    }
+
+    private void becomeOutboundOnly(String obstacle) {
+        if (isOutboundOnly) {
+            return;
+        }
+        isOutboundOnly = true;
+        context.dataPaths().paths().setOutboundOnly(true);
+        context.prober().stopWatchingAddress();
+        announce();
+        refreshAgent();
+        LOG.info("node {}: {}: joining as an outbound-only node, with all traffic encrypted", context.name(), obstacle);
+    }
+
+    @Override
+    public void onLinksChanged() {
+        wakeKeys.run();
+        reportHomeLinks(false);
+    }
+
+    private synchronized void reportHomeLinks(boolean hasRoamed) {
+        Routing current = routing;
+        if (managers == null || current == null || !isOutboundOnly) {
+            return;
+        }
+        List<HostPort> dialed = current.links().stream()
+                .filter(Link::isDialed)
+                .sorted(Comparator.comparing(Link::peer))
+                .map(link -> hostPort(link.remoteAddress()))
+                .toList();
+        if (hasRoamed || !dialed.equals(homeLinks)) {
+            homeLinks = dialed;
+            managers.onHomeLinks(dialed, hasRoamed);
+        }
+    }
+
+    private static HostPort hostPort(InetSocketAddress address) {
+        return new HostPort(address.getHostString(), address.getPort());
+    }
+
+    @Override
+    public void onDialBack(byte[] token) {
+        Routing current = routing;
+        if (current != null) {
+            current.dialBackReceived(token);
+        }
+    }
+
+    @Override
+    public @Nullable Routing routing() {
+        return routing;
+    }
+
+    @Override
+    public boolean isOutboundOnly() {
+        return isOutboundOnly;
+    }
+
+    @Override
+    public boolean isAlive(String name) {
+        ClusterMember current = context.member();
+        return current != null && current.isAlive(name);
+    }
+
+    @Override
+    public boolean isRemoved(String name) {
+        return managers != null && managers.isRemoved(name);
+    }
+
+    @Override
+    public boolean isOverlay(IpAddress address) {
+        return context.gateway().isOverlay(address);
+    }
+
+    @Override
+    public void requireEncryption() {
+        requireEncryption.run();
+    }
+
+    @Override
+    public void onAddressesChanged(List<IpAddress> extra) {
+        otherAddresses = extra;
+        announce();
+    }
+
+    @Override
+    public void onRoamed() {
+        Objects.requireNonNull(routing).redial();
+        reportHomeLinks(true);
+    }
+}

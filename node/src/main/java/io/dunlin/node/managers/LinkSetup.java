@@ -1,0 +1,22 @@
+package io.dunlin.node.managers;
+
+import io.dunlin.gossip.links.HttpProxy;
+import io.dunlin.gossip.links.LinkSettings;
+import io.dunlin.node.LinkOptions;
+
+/** Resolves a node's {@link LinkOptions}, for its links and for its connections to the managers. */
+public final class LinkSetup {
+    private LinkSetup() {}
+
+    /**
+     * Returns the settings, with the proxy of this process's environment if the options select it.
+     *
+     * @throws IllegalArgumentException if the configured proxy's URL is invalid
+     */
+    public static LinkSettings of(LinkOptions options) {
+        HttpProxy proxy = options.usesEnvironmentProxy()
+                ? HttpProxy.fromEnvironment(System.getenv()).orElse(null)
+                : options.proxy().map(url -> HttpProxy.parse(url, "")).orElse(null);
+        return new LinkSettings(options.tlsListen().orElse(null), proxy);
+    }
+}

@@ -1,0 +1,44 @@
+package io.dunlin.node.nat;
+
+import static io.dunlin.node.background.NodeLog.LOG;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.channels.DatagramChannel;
+import java.util.List;
+import java.util.Optional;
+
+/** Queries the interfaces and routes of the calling thread's network namespace. It sends no packets. */
+final class HostRoutes implements LocalAddresses.Host {
+    @Override
+    public Optional<IpAddress> sourceFor(InetSocketAddress destination) {
+        try (var channel = DatagramChannel.open()) {
+            var local = (InetSocketAddress) channel.connect(destination).getLocalAddress();
+            return Optional.of(local.getAddress())
+                    .filter(address -> !address.isAnyLocalAddress() && !address.isLinkLocalAddress())
+                    .map(IpAddress::of);
+        } catch (IOException _) {
+            return Optional.empty(); // There is no route, as is normal while the host changes networks.
+        }
+    }
+
+    @Override
+    public List<IpAddress> onInterfaceOf(IpAddress address) {
+        try {
+            NetworkInterface found = NetworkInterface.getByInetAddress(address.toInetAddress());
+            return found == null
+                    ? List.of()
+                    : found.inetAddresses()
+                            .filter(each -> !each.isLinkLocalAddress()
+                                    || IpAddress.of(each).equals(address))
+                            .map(IpAddress::of)
+                            .toList();
+        } catch (SocketException e) {
+            LOG.debug("cannot list the addresses of this host: {}", e.getMessage());
+            return List.of(address);
+        }
+    }
+}

@@ -1,0 +1,377 @@
+package io.dunlin.node.nat;
+
+import static io.dunlin.node.background.NodeLog.PEERS;
+
+import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.routing.Routing;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.PathStatus;
+import io.dunlin.node.background.Agent;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.peers.AnnouncedPeer;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PeerRoute;
+import io.dunlin.node.routes.RelayTarget;
+import io.dunlin.node.traversal.NatReport;
+import io.dunlin.node.traversal.PathFinder;
+import io.dunlin.node.traversal.Peer;
+import io.dunlin.node.traversal.Self;
+import io.dunlin.node.workers.DataPaths;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a node's {@link PathFinder} on a dedicated thread. A packet reaches a node behind NAT in these steps:
+ *
+ * <ol>
+ *   <li>Gossip's dial-back check makes that node outbound-only, and it opens links to its home nodes.
+ *   <li>Its node record and its home nodes arrive here through gossip, and become a {@link Peer}.
+ *   <li>The path finder publishes a route at once: the link if there is one, or else a home node as the relay.
+ *   <li>The first route that is not direct makes the node install its security associations.
+ *   <li>A worker reports the first packet on the route. The path finder then exchanges control frames with the peer,
+ *       and publishes a better route when one answers.
+ * </ol>
+ *
+ * <p>While all routes are direct, the agent only keeps them current, so that it can relay. Thread-safe.
+ */
+public final class PathAgent {
+    /** The interval at which activity, liveness and the host's routes are polled while paths are needed. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** The number of polls between two listings of the host's interfaces, which can be many. */
+    private static final int POLLS_PER_LISTING = 10;
+
+    /** What the agent needs from its node. Called on the agent's thread. */
+    public interface Node {
+        /** Returns gossip's routing, or null while gossip is starting. */
+        @Nullable
+        Routing routing();
+
+        boolean isOutboundOnly();
+
+        /** Returns whether gossip considers a member alive and does not suspect it. */
+        boolean isAlive(String name);
+
+        /** Returns whether the managers have removed a node, which must then get no path and no relay. */
+        boolean isRemoved(String name);
+
+        /** Returns whether an address is in a subnet of one of the node's overlay networks. */
+        boolean isOverlay(IpAddress address);
+
+        /** Installs the security associations, even without an encrypted network. Called at most once. */
+        void requireEncryption();
+
+        /** Reports the addresses other than the configured one at which the data path listens. */
+        void onAddressesChanged(List<IpAddress> extra);
+
+        /** Reports that the host has a new address, so that its connections are stale. */
+        void onRoamed();
+    }
+
+    /**
+     * The node's own part of the underlay.
+     *
+     * @param address the configured data-path address
+     * @param advertised the address at which other nodes reach the node, unless it is outbound-only
+     */
+    public record Underlay(IpAddress address, IpAddress advertised, int mtu) {}
+
+    private record Frame(NextHop from, long viaRelay, Bytes bytes) {}
+
+    private final String name;
+    private final Underlay underlay;
+    private final Node node;
+    private final DataPaths dataPaths;
+    private final LongSupplier nanoClock;
+    private final Agent<Frame> agent;
+    private final byte[] publicKey;
+    private final AtomicLong changes = new AtomicLong();
+
+    // Confined to the agent's thread.
+    private final PathFinder finder;
+    private final PathSockets sockets;
+    private final Map<String, Link> links = new HashMap<>();
+    private Set<String> silent = Set.of();
+    private boolean isEncrypting;
+    private boolean hasListed;
+    private boolean isReportStale;
+    private boolean isAlarmSet;
+    private long alarmNanos;
+    private int polls;
+
+    private volatile List<AnnouncedPeer> peers = List.of();
+    private volatile boolean isInputStale = true;
+    private volatile Map<String, PathStatus> paths = Map.of();
+    private volatile NatReport nat = new NatReport(NatReport.Type.UNKNOWN, List.of());
+
+    /**
+     * Creates an agent, whose thread starts with {@link #start}.
+     *
+     * @param random an unpredictable random source
+     */
+    public PathAgent(
+            String name,
+            Underlay underlay,
+            Node node,
+            DataPaths dataPaths,
+            RandomGenerator random,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        this.name = name;
+        this.underlay = underlay;
+        this.node = node;
+        this.dataPaths = dataPaths;
+        this.nanoClock = nanoClock;
+        this.finder = new PathFinder(name, random, new Effects(), nanoClock.getAsLong());
+        this.publicKey = finder.publicKey();
+        this.sockets = new PathSockets(name, underlay.address(), dataPaths, node::isOverlay);
+        this.agent = new Agent<>("paths", Agent.thread("dunlin-paths-" + name), this::receive, this::settle, errors);
+    }
+
+    /** Starts the thread, in the network namespace of the caller. */
+    public void start() {
+        agent.repeat(POLL_INTERVAL, this::poll);
+        dataPaths.paths().onFirstUse(() -> agent.execute(this::drainActive));
+    }
+
+    /** Returns the X25519 public key that the node announces. */
+    public byte[] publicKey() {
+        return publicKey.clone();
+    }
+
+    public void setPeers(List<AnnouncedPeer> announced) {
+        peers = announced;
+        refresh();
+    }
+
+    /** Makes the agent read the state of its node and of gossip again. */
+    public void refresh() {
+        isInputStale = true;
+        agent.execute(() -> {});
+    }
+
+    /** Sets the peers that do not respond on their direct path. */
+    public void setSilent(Set<String> names) {
+        agent.execute(() -> {
+            Set<String> before = silent;
+            silent = names;
+            before.stream().filter(peer -> !names.contains(peer)).forEach(peer -> finder.open(peer, now()));
+            isInputStale = true;
+        });
+    }
+
+    void linkUp(Link link) {
+        agent.execute(() -> {
+            links.put(link.peer(), link);
+            finder.linkUp(link.peer(), now());
+        });
+    }
+
+    void linkDown(Link link) {
+        agent.execute(() -> {
+            if (links.remove(link.peer(), link)) {
+                finder.linkDown(link.peer(), now());
+            }
+        });
+    }
+
+    void frame(NextHop from, long viaRelay, byte[] frame) {
+        agent.submit(new Frame(from, viaRelay, Bytes.wrap(frame)));
+    }
+
+    /** Measures the round trip to a peer whose path is not direct. The result is empty after the timeout. */
+    public CompletableFuture<Optional<PathStatus>> ping(String peer, Duration timeout) {
+        var result = new CompletableFuture<Optional<PathStatus>>();
+        agent.execute(() -> finder.ping(peer, timeout, path -> result.complete(path.map(this::status)), now()));
+        return result;
+    }
+
+    /** Returns the path to a peer, or null if the peer does not support paths. It may be half a second old. */
+    public @Nullable PathStatus path(String peer) {
+        return paths.get(peer);
+    }
+
+    public NatReport nat() {
+        return nat;
+    }
+
+    /** Returns how often the path to a peer that was in use has changed. */
+    public long changes() {
+        return changes.get();
+    }
+
+    /** Stops the thread. The caller must not hold the node's lock, for which that thread may be waiting. */
+    public void stop() {
+        agent.stop();
+    }
+
+    private long now() {
+        return nanoClock.getAsLong();
+    }
+
+    private void receive(Frame frame) {
+        finder.frame(frame.from(), frame.viaRelay(), frame.bytes().array(), now());
+    }
+
+    private void drainActive() {
+        dataPaths.paths().drainActive().forEach(peer -> finder.active(peer, now()));
+    }
+
+    private void poll() {
+        drainActive();
+        boolean isListingDue = ++polls % POLLS_PER_LISTING == 0;
+        if (node.isOutboundOnly()
+                && sockets.hasRoamed(
+                        links.values().stream().filter(Link::isDialed).toList())) {
+            updateSockets();
+            node.onRoamed();
+        } else if (isListingDue && needsOtherAddresses()) {
+            updateSockets();
+        }
+        if (isEncrypting || isListingDue) {
+            isInputStale = true;
+        }
+        isReportStale |= isEncrypting;
+    }
+
+    private boolean needsOtherAddresses() {
+        return node.isOutboundOnly() || peers.stream().anyMatch(peer -> !peer.isDirect());
+    }
+
+    private void updateSockets() {
+        hasListed = true;
+        if (sockets.update()) {
+            node.onAddressesChanged(sockets.extra());
+            isInputStale = true;
+        }
+    }
+
+    /** Runs after each task and each batch of frames. */
+    private void settle() {
+        Routing routing = node.routing();
+        if (routing == null) {
+            return;
+        }
+        if (isInputStale) {
+            isInputStale = false;
+            readInputs(routing);
+        }
+        long deadline = finder.tick(now());
+        if (isReportStale) {
+            isReportStale = false;
+            var reports = new HashMap<String, PathStatus>();
+            finder.paths().forEach(path -> reports.put(path.peer(), status(path)));
+            paths = reports;
+            nat = finder.nat();
+        }
+        wakeAt(deadline);
+    }
+
+    private void readInputs(Routing routing) {
+        boolean isOutboundOnly = node.isOutboundOnly();
+        if (!hasListed && needsOtherAddresses()) {
+            updateSockets();
+        }
+        List<NextHop.Udp> candidates = sockets.candidates(isOutboundOnly ? List.of() : List.of(underlay.advertised()));
+        finder.setSelf(new Self(isOutboundOnly, candidates, routing.homesOf(name), underlay.mtu()), now());
+        finder.setPeers(
+                peers.stream()
+                        .filter(peer -> !node.isRemoved(peer.name()))
+                        .map(peer -> describe(peer, routing))
+                        .toList(),
+                now());
+        silent.forEach(peer -> finder.blocked(peer, now()));
+    }
+
+    private Peer describe(AnnouncedPeer peer, Routing routing) {
+        return new Peer(
+                peer.name(),
+                peer.vtep(),
+                ByteBuffer.wrap(peer.paths().publicKey().array()),
+                peer.listens().stream()
+                        .map(address -> new NextHop.Udp(IpAddress.of(address.getAddress()), address.getPort()))
+                        .toList(),
+                peer.paths().isOutboundOnly(),
+                routing.homesOf(peer.name()),
+                peer.paths().relays(),
+                !peer.hasFailed() && node.isAlive(peer.name()),
+                peer.paths().mtu());
+    }
+
+    /** Schedules a tick, unless a poll or an earlier tick comes first. */
+    private void wakeAt(long deadline) {
+        long delay = deadline - now();
+        if (delay >= POLL_INTERVAL.toNanos() || isAlarmSet && deadline - alarmNanos >= 0) {
+            return;
+        }
+        isAlarmSet = true;
+        alarmNanos = deadline;
+        agent.schedule(Duration.ofNanos(delay), () -> isAlarmSet &= alarmNanos != deadline);
+    }
+
+    private PathStatus status(PathFinder.Report path) {
+        return PathReports.status(path, links::get);
+    }
+
+    /** Performs the I/O that the path finder requests. */
+    private final class Effects implements PathFinder.Output {
+        @Override
+        public void routes(List<PeerRoute> routes) {
+            dataPaths.paths().replace(routes);
+            isReportStale = true;
+            if (!isEncrypting && routes.stream().anyMatch(route -> route.kind() != PeerRoute.Kind.DIRECT)) {
+                isEncrypting = true;
+                agent.execute(node::requireEncryption);
+            }
+        }
+
+        @Override
+        public void send(NextHop hop, byte[] frame, int ttl) {
+            dataPaths.sendControl(hop, null, frame, ttl);
+        }
+
+        @Override
+        public void sendRelayed(NextHop hop, long ticket, long destination, byte[] frame) {
+            dataPaths.sendControl(hop, new RelayTarget(ticket, destination), frame, 0);
+        }
+
+        @Override
+        public void wantLink(String peer) {
+            Routing routing = node.routing();
+            if (routing != null) {
+                routing.connect(peer);
+            }
+        }
+
+        @Override
+        public void pathChanged(PathFinder.Report path) {
+            changes.incrementAndGet();
+            PEERS.info("node {}: the path to {} is {}", name, path.peer(), PathReports.describe(status(path)));
+        }
+
+        @Override
+        public boolean mayProbe(IpAddress candidate) {
+            InetAddress address = candidate.toInetAddress();
+            return !node.isOverlay(candidate)
+                    && !StandInAddress.is(candidate.high())
+                    && !address.isAnyLocalAddress()
+                    && !address.isMulticastAddress()
+                    && !address.isLinkLocalAddress()
+                    && address.isLoopbackAddress()
+                            == underlay.address().toInetAddress().isLoopbackAddress();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.dunlin.node.nat;
+
+import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.routing.Reachability;
+import io.dunlin.gossip.routing.Routing;
+import io.dunlin.node.routes.ControlListener;
+import io.dunlin.node.routes.NextHop;
+import io.dunlin.node.routes.PacketLink;
+import io.dunlin.node.workers.DataPaths;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.lang.foreign.MemorySegment;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects gossip's links and dial-back check to the data path and to the {@link PathAgent}. It is called by the
+ * threads of gossip, of the links and of the data path, and never blocks.
+ */
+public final class RoutingHost implements Routing.Host, ControlListener {
+    /** The events that concern the rest of the node. No method may block. */
+    public interface Listener {
+        void onReachability(Reachability reachability);
+
+        /** Called when a link has opened or closed, or when the home nodes of any member have changed. */
+        void onLinksChanged();
+
+        void onDialBack(byte[] token);
+    }
+
+    private final IpAddress advertised;
+    private final DataPaths dataPaths;
+    private final @Nullable PathAgent agent;
+    private final Listener listener;
+
+    /** The links that carry packets. Each has its peer's node ID, which is too expensive to compute per packet. */
+    private final Map<Link, OpenLink> links = new ConcurrentHashMap<>();
+
+    private record OpenLink(Link link, long node) implements PacketLink {
+        @Override
+        public boolean offerPacket(MemorySegment segment, long offset, int length) {
+            return link.offerPacket(segment, offset, length);
+        }
+
+        @Override
+        public void flushPackets() {
+            link.flushPackets();
+        }
+    }
+
+    /**
+     * Creates the host.
+     *
+     * @param advertised the data-path address that the node advertises
+     * @param agent the node's agent, or null in a cluster without a gossip key, which has only the dial-back check
+     */
+    public RoutingHost(IpAddress advertised, DataPaths dataPaths, @Nullable PathAgent agent, Listener listener) {
+        this.advertised = advertised;
+        this.dataPaths = dataPaths;
+        this.agent = agent;
+        this.listener = listener;
+    }
+
+    @Override
+    public Optional<InetSocketAddress> dataPathAddress() {
+        return Optional.of(new InetSocketAddress(advertised.toInetAddress(), dataPaths.port()));
+    }
+
+    @Override
+    public boolean sendDialBack(InetSocketAddress address, byte[] token) {
+        if (address.isUnresolved() || IpAddress.of(address.getAddress()).isIpv4() != advertised.isIpv4()) {
+            return false;
+        }
+        dataPaths.sendDialBack(address, token);
+        return true;
+    }
+
+    @Override
+    public void dialBack(byte[] token) {
+        listener.onDialBack(token);
+    }
+
+    @Override
+    public void reachabilityChanged(Reachability reachability) {
+        listener.onReachability(reachability);
+    }
+
+    @Override
+    public void homesChanged() {
+        if (agent != null) {
+            agent.refresh();
+            listener.onLinksChanged();
+        }
+    }
+
+    @Override
+    public void linkUp(Link link) {
+        if (agent != null) {
+            var open = new OpenLink(link, StandInAddress.of(link.peer()).low());
+            links.put(link, open);
+            dataPaths.paths().setLink(open.node(), open);
+            agent.linkUp(link);
+            listener.onLinksChanged();
+        }
+    }
+
+    @Override
+    public void linkDown(Link link) {
+        OpenLink open = links.remove(link);
+        if (agent != null && open != null) {
+            dataPaths.paths().setLink(open.node(), null);
+            agent.linkDown(link);
+            listener.onLinksChanged();
+        }
+    }
+
+    @Override
+    public void packet(Link link, MemorySegment segment, long offset, int length) {
+        OpenLink open = links.get(link);
+        if (open != null) {
+            dataPaths.linkPacket(open.node(), segment, offset, length);
+        }
+    }
+
+    @Override
+    public void packetsDone(Link link) {
+        OpenLink open = links.get(link);
+        if (open != null) {
+            dataPaths.linkPacketsDone(open.node());
+        }
+    }
+
+    @Override
+    public void frame(NextHop from, long viaRelay, byte[] frame) {
+        if (agent != null) {
+            agent.frame(from, viaRelay, frame);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.nat;
+
+import org.jspecify.annotations.NullMarked;
