@@ -131,18 +131,19 @@ final class Pinger {
 
     /** Answers a ping on the path on which it arrived. */
     void pong(Pair pair, Frame.Ping ping, NextHop from, long viaRelay, long now) {
-        NextHop.Udp source = viaRelay == 0 && from instanceof NextHop.Udp udp ? udp : null;
-        if (source != null && !source.equals(pair.address()) && !pair.unverifiedPongs.take(now)) {
+        Pair sender = viaRelay == 0 ? pair : members.byId.get(viaRelay);
+        if (sender == null
+                || (from instanceof NextHop.Udp && !from.equals(sender.address()) && !pair.unverifiedPongs.take(now))) {
             return;
         }
+        NextHop.Udp source = viaRelay == 0 && from instanceof NextHop.Udp udp ? udp : null;
         var pong = new Frame.Pong(
                 ping.id(), from instanceof NextHop.OverLink, viaRelay, source, candidates.offer(pair.punch));
         byte[] frame = cipher.encrypt(pair.session, pong.encode(0));
-        Pair relay = members.byId.get(viaRelay);
         if (viaRelay == 0) {
             output.send(from, frame, 0);
-        } else if (relay != null) {
-            output.sendRelayed(from, relay.session.keys.out().ticket(), pair.id, frame);
+        } else {
+            output.sendRelayed(from, sender.session.keys.out().ticket(), pair.id, frame);
         }
     }
 }
