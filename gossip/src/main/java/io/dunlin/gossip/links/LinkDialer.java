@@ -78,7 +78,7 @@ public final class LinkDialer {
         }
     }
 
-    private List<Route> routesTo(List<HostPort> targets) {
+    List<Route> routesTo(List<HostPort> targets) {
         List<Route> routes = new ArrayList<>();
         for (HostPort target : targets.stream().distinct().toList()) {
             routes.add(new Route(target, null, target.port() == HTTPS_PORT));

@@ -1,0 +1,152 @@
+package io.dunlin.gossip.links;
+
+import static io.dunlin.gossip.links.LinkedMember.TIMEOUT;
+import static io.dunlin.gossip.links.LinkedMember.await;
+import static io.dunlin.gossip.links.LinkedMember.failureOf;
+import static io.dunlin.gossip.links.LinkedMember.key;
+import static io.dunlin.gossip.links.LinkedMember.next;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.gossip.links.LinkException.Reason;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class LinkLimitsTest {
+    private static final byte[] LINK_PREAMBLE = {(byte) 0xD1, 'L', 'N', 'K', 1, 1};
+    private static final Duration NEVER = Duration.ofHours(1);
+    private static final int MIB = 1 << 20;
+
+    @RegisterExtension
+    final Resources resources = new Resources();
+
+    private LinkedMember home(int unproven, Duration handshakeTimeout, int links, Duration idle) throws IOException {
+        var limits = new LinkLimits(unproven, handshakeTimeout, links, 16 * MIB, 2 * MIB, idle);
+        return resources.add(new LinkedMember(new Links.Identity("home", "", KeyRing.of(key(1))), null, limits));
+    }
+
+    @Test
+    void silentClientsDisplaceNeitherLinksNorMembersAtOtherAddresses() throws Exception {
+        LinkedMember home = home(4, NEVER, 10, NEVER);
+        LinkedMember a = resources.add(new LinkedMember("a"));
+        Link established = a.dial(home.plainPort).get();
+        next(home.opened);
+        for (int i = 0; i < 20; i++) {
+            resources.add(
+                    new Socket(LinkedMember.loopback(), home.tlsPort.port(), InetAddress.ofLiteral("127.0.0.2"), 0));
+        }
+        await(() -> home.count(LinkCounter.REFUSED_TOO_MANY) == 16);
+
+        a.dial(home.plainPort).get();
+
+        assertThat(home.count(LinkCounter.REFUSED_TOO_MANY)).isEqualTo(17);
+        assertThat(established.isOpen()).isTrue();
+    }
+
+    @Test
+    void aSilentClientAtTheSameAddressIsEvictedOnceItIsOverdue() throws Exception {
+        LinkedMember home = home(1, NEVER, 10, NEVER);
+        Socket silent = resources.connect(home.plainPort);
+        silent.getOutputStream().write(LINK_PREAMBLE);
+        assertThat(silent.getInputStream().readNBytes(37)).hasSize(37);
+        home.skip(Duration.ofSeconds(2));
+
+        resources.add(new LinkedMember("a")).dial(home.plainPort).get();
+
+        assertThat(silent.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void sendingSlowlyDoesNotExtendTheHandshake() throws Exception {
+        LinkedMember home = home(4, Duration.ofSeconds(10), 10, NEVER);
+        resources.add(new LinkedMember("a")).dial(home.plainPort).get(); // Its keepalive timer wakes the event loop.
+        Socket slow = resources.connect(home.plainPort);
+        slow.getOutputStream().write(LINK_PREAMBLE);
+        assertThat(slow.getInputStream().readNBytes(37)).hasSize(37);
+        slow.getOutputStream().write(0);
+        home.skip(Duration.ofSeconds(10));
+
+        await(() -> home.count(LinkCounter.REFUSED_LATE) == 1);
+    }
+
+    @Test
+    void aFullMemberSaysThatItIsBusyUntilALinkCloses() throws Exception {
+        LinkedMember home = home(4, NEVER, 1, NEVER);
+        LinkedMember a = resources.add(new LinkedMember("a"));
+        Link first = a.dial(home.plainPort).get();
+        next(home.opened);
+
+        assertThat(failureOf(a.dial(home.plainPort)).reason()).isEqualTo(Reason.BUSY);
+        first.close();
+        next(home.closed);
+        a.dial(home.plainPort).get();
+    }
+
+    @Test
+    void aMemberWithoutRoomForHandshakesIsNotMistakenForAnOldOne() throws Exception {
+        LinkedMember home = home(0, NEVER, 1, NEVER);
+        LinkedMember a = resources.add(new LinkedMember("a"));
+        assertThat(failureOf(a.dial(home.plainPort)).reason()).isEqualTo(Reason.BUSY);
+    }
+
+    @Test
+    void peersThatNeverReadHoldBoundedMemoryAndDoNotStopOthers() throws Exception {
+        LinkedMember home = home(4, NEVER, 10, NEVER);
+        Link healthy = resources.add(new LinkedMember("a")).dial(home.plainPort).get();
+        Link toHealthy = next(home.opened);
+        byte[] message = new byte[7 * MIB];
+
+        var deaf = new ArrayList<Link>();
+        for (int i = 0; i < 3; i++) {
+            resources.deafPeer(home.plainPort);
+            deaf.add(next(home.opened));
+        }
+
+        assertThat(deaf.get(0).send(message)).isTrue();
+        assertThat(deaf.get(0).send(message)).as("over the share of one link").isFalse();
+        assertThat(deaf.get(1).send(message)).isTrue();
+        assertThat(deaf.get(2).send(message)).as("over the total").isFalse();
+        assertThat(home.count(LinkCounter.MESSAGES_DROPPED)).isEqualTo(2);
+        assertThat(toHealthy.send(new byte[60_000])).isTrue();
+        healthy.send(new byte[3 * MIB]);
+        healthy.send(new byte[5]);
+        assertThat(next(home.messages)).as("after a message that had no room").hasSize(5);
+
+        MemorySegment packet = MemorySegment.ofArray(new byte[60_000]);
+        int accepted = 0;
+        while (accepted < 1000 && deaf.get(2).offerPacket(packet, 0, 60_000)) {
+            accepted++;
+        }
+        assertThat(accepted).isLessThan(1000);
+
+        deaf.forEach(Link::close);
+        await(() -> toHealthy.send(message));
+    }
+
+    @Test
+    void connectionsToManagersAreLimitedInNumberAndIdleTime() throws Exception {
+        LinkedMember home = home(4, NEVER, 1, Duration.ofMinutes(2));
+        HostPort manager = resources.server(_ -> {});
+        home.links.server().serveManagers(() -> List.of(manager.address()));
+        LinkedMember a = resources.add(new LinkedMember("a"));
+        a.dial(home.plainPort).get(); // Links have their own budget, and its keepalive timer wakes the event loop.
+        LinkDialer dialer = a.links.dialer();
+        Socket first = resources.add(dialer.dialManager(List.of(home.plainPort), TIMEOUT));
+
+        assertThatThrownBy(() -> dialer.dialManager(List.of(home.plainPort), TIMEOUT))
+                .hasMessageContaining("too many connections");
+        await(() -> home.count(LinkCounter.SPLICED) == 1);
+        home.skip(Duration.ofMinutes(2));
+        assertThat(first.getInputStream().read()).isEqualTo(-1);
+        resources.add(dialer.dialManager(List.of(home.plainPort), TIMEOUT));
+    }
+}

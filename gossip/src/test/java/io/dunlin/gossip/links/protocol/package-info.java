@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.gossip.links.protocol;
+
+import org.jspecify.annotations.NullMarked;
