@@ -40,8 +40,11 @@ final class DatagramSender {
     private int count;
     private final int[] firstIovec = new int[MessageArray.CAPACITY + 1];
     private final int[] datagrams = new int[MessageArray.CAPACITY];
-    /** The index of the packet to which each iovec belongs. */
+    /** The index of the first packet in each iovec. */
     private final int[] packetOf = new int[MAX_IOVECS];
+
+    /** The index of the last packet in each iovec. Only the datagrams of one GRO buffer share an iovec. */
+    private final int[] lastPacketOf = new int[MAX_IOVECS];
 
     // The state of the sendmmsg message that is currently being filled.
     private boolean mayGrow;
@@ -90,15 +93,22 @@ final class DatagramSender {
     void add(PacketBatch batch, int index) {
         if (!batch.isCut(index)) {
             addDatagram(batch, index, batch.length(index));
-            addIovec(index, batch.address(index), batch.length(index));
+            if (batch.headroom(index) == 0) { // A datagram that is forwarded from the inside of a GRO buffer.
+                extendIovec(index - 1, index, batch.address(index), batch.length(index));
+            } else {
+                addIovec(index, batch.address(index), batch.length(index));
+            }
             return;
         }
         long memory = batch.memory().address();
         int segments = batch.segments(index);
+        int total = batch.totalLength(index);
         if (mayGrow
-                && (datagrams[count - 1] + segments > maxDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
+                && total <= MAX_BYTES
+                && (datagrams[count - 1] + segments > maxDatagrams || bytes + total > MAX_BYTES)) {
             // Start a new UDP_SEGMENT message. If the segments of one GSO packet were split across two messages, the
-            // receiver would get two GRO packets instead of one.
+            // receiver would get two GRO packets instead of one. A packet that is too large for one message is split
+            // anyway, and fills up the remainder of its predecessor.
             mayGrow = false;
         }
         if (batch.isSideBySide(index)) {
@@ -121,7 +131,7 @@ final class DatagramSender {
         while (k < batch.segments(index)) {
             int length = batch.datagramLength(index, k);
             int added = addDatagrams(batch, index, k, length);
-            extendIovec(index, batch.memory().address() + batch.datagram(index, k), added * length);
+            extendIovec(index, index, batch.memory().address() + batch.datagram(index, k), added * length);
             k += added;
         }
     }
@@ -147,14 +157,21 @@ final class DatagramSender {
 
     private void addIovec(int index, long address, int length) {
         packetOf[messages.iovecs.count()] = index;
+        lastPacketOf[messages.iovecs.count()] = index;
         messages.iovecs.add(address, length);
     }
 
-    /** Extends the last iovec if possible, because the kernel copies one long iovec faster than many short ones. */
-    private void extendIovec(int index, long address, int length) {
+    /**
+     * Extends the last iovec if possible, because the kernel copies one long iovec faster than many short ones.
+     *
+     * @param previous the index of the packet with which that iovec must end
+     */
+    private void extendIovec(int previous, int index, long address, int length) {
         int last = messages.iovecs.count() - 1;
-        boolean isOwn = last >= firstIovec[count - 1] && packetOf[last] == index;
-        if (!isOwn || !messages.iovecs.extendLast(address, length)) {
+        boolean isOwn = last >= firstIovec[count - 1] && lastPacketOf[last] == previous;
+        if (isOwn && messages.iovecs.extendLast(address, length)) {
+            lastPacketOf[last] = index;
+        } else {
             addIovec(index, address, length);
         }
     }
@@ -251,7 +268,9 @@ final class DatagramSender {
             return;
         }
         for (int iovec = firstIovec[message]; iovec < firstIovec[message + 1]; iovec++) {
-            batch.drop(packetOf[iovec], dropReason(errno));
+            for (int index = packetOf[iovec]; index <= lastPacketOf[iovec]; index++) {
+                batch.drop(index, dropReason(errno));
+            }
         }
     }
 
@@ -263,14 +282,23 @@ final class DatagramSender {
         while (iovec < end) {
             int index = packetOf[iovec];
             if (batch.isSideBySide(index)) {
-                sendIovecIndividually(batch, message, iovec);
-                iovec++;
-                continue;
+                sendIovecIndividually(batch, message, iovec++);
+            } else if (!batch.isCut(index)) {
+                sendPacketsIndividually(batch, message, iovec++);
+            } else {
+                messages.setIovecs(message, iovec, IOVECS_PER_DATAGRAM);
+                dropIfRejected(batch, index, send(message, 1));
+                iovec += IOVECS_PER_DATAGRAM;
             }
-            int count = batch.isCut(index) ? IOVECS_PER_DATAGRAM : 1;
-            messages.setIovecs(message, iovec, count);
+        }
+    }
+
+    /** Sends the unsegmented packets of one iovec individually, with one system call each. */
+    private void sendPacketsIndividually(PacketBatch batch, int message, int iovec) {
+        messages.setIovecs(message, iovec, 1);
+        for (int index = packetOf[iovec]; index <= lastPacketOf[iovec]; index++) {
+            messages.iovecs.set(iovec, batch.address(index), batch.length(index));
             dropIfRejected(batch, index, send(message, 1));
-            iovec += count;
         }
     }
 

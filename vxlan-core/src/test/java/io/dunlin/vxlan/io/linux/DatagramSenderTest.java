@@ -9,6 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,71 @@ class DatagramSenderTest {
         send(PEER, PLAIN, PEER);
         assertThat(accepted).containsExactly("1: 3", "2: 1", "2: 1", "2: 1", "1: 3");
         assertThat(refused).isEqualTo(refusedOnce);
+    }
+
+    /** Returns a sender whose kernel records the length of each message's iovecs, and fails the first calls. */
+    @SuppressWarnings("restricted")
+    private DatagramSender recordingSender(int failures, int errno) {
+        return new DatagramSender(
+                SocketCalls.AF_INET, 4789, true, new KernelRelease("6.1"), (_, _, messages, count, _) -> {
+                    if (refused++ < failures) {
+                        return -errno;
+                    }
+                    MemorySegment all = MemorySegment.ofAddress(messages).reinterpret((long) count * MESSAGE);
+                    for (long at = 0; at < all.byteSize(); at += MESSAGE) {
+                        long[] iovecs = MemorySegment.ofAddress(all.get(ValueLayout.JAVA_LONG, at + 16))
+                                .reinterpret(16 * all.get(ValueLayout.JAVA_LONG, at + 24))
+                                .toArray(ValueLayout.JAVA_LONG);
+                        accepted.add(IntStream.range(0, iovecs.length / 2)
+                                .mapToObj(i -> Long.toString(iovecs[2 * i + 1]))
+                                .collect(Collectors.joining("+")));
+                    }
+                    return count;
+                });
+    }
+
+    /** Forwards a GRO buffer of five datagrams, except for the third. */
+    private void forwardGroBuffer(DatagramSender forwarder) {
+        batch.append(450, 100);
+        forwarder.begin(7);
+        for (int index : new int[] {0, 1, 3, 4}) {
+            forwarder.add(batch, index);
+        }
+        forwarder.flush(batch);
+    }
+
+    @Test
+    void adjacentDatagramsOfAGroBufferShareAnIovec() {
+        forwardGroBuffer(recordingSender(0, 0));
+        assertThat(accepted).containsExactly("200+150");
+    }
+
+    @Test
+    void datagramsThatShareAnIovecAreSentIndividuallyWithoutGso() {
+        forwardGroBuffer(recordingSender(1, Errno.EIO));
+        assertThat(accepted).containsExactly("100", "100", "100", "50");
+    }
+
+    @Test
+    void datagramsThatShareAnIovecAreAllDropped() {
+        forwardGroBuffer(recordingSender(1, Errno.ENETUNREACH));
+        assertThat(IntStream.range(0, 5).filter(batch::isDropped)).containsExactly(0, 1, 3, 4);
+    }
+
+    @Test
+    void packetsThatExceedOneMessageFillEachMessage() {
+        DatagramSender filling = recordingSender(0, 0);
+        try (var large = new PacketBatch(2, 65_535, 256, 1 << 20)) {
+            filling.begin(7);
+            for (int i = 0; i < 2; i++) {
+                large.setSegmentSize(large.append(40 + 45 * 1400), 1400);
+                large.cut(i, 40, 40);
+                large.laySideBySide(i, 1472, 1472);
+                filling.add(large, i);
+            }
+            filling.flush(large);
+        }
+        assertThat(accepted).containsExactly("" + 44 * 1472, "1472+" + 43 * 1472, "" + 2 * 1472);
     }
 
     @Test
