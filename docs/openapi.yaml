@@ -706,6 +706,8 @@ components:
         managers: {type: array, items: {type: string}}
         trouble: {type: string}
         token: {type: string}
+        isOutboundOnly: {type: boolean}
+        warning: {type: string}
     EngineApi:
       type: object
       properties:

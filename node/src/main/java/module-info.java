@@ -19,6 +19,7 @@ module io.dunlin.node {
             io.dunlin.docker,
             io.dunlin.engine;
     exports io.dunlin.node.managers to
+            io.dunlin.daemon,
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
             io.dunlin.swarm;

@@ -4,14 +4,14 @@ import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.JoinTokenText;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.forward.TemporaryNode;
+import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -130,20 +130,12 @@ final class JoinOptions {
         }
     }
 
-    /**
-     * Returns the local source address that the kernel selects for traffic to the given cluster member. No packet is
-     * sent.
-     */
     private static IpAddress sourceAddress(HostPort member) {
-        var address = new InetSocketAddress(member.host(), member.port());
-        if (address.isUnresolved()) {
-            throw new BadInput("--join " + member + ": cannot resolve " + member.host());
-        }
-        try (var socket = new DatagramSocket()) {
-            socket.connect(address);
-            return IpAddress.of(socket.getLocalAddress());
-        } catch (IOException e) {
-            throw new BadInput("--join " + member + ": no route from this host: " + OneLine.of(e), e);
-        }
+        return new SeedProbe(LinkOptions.DEFAULT)
+                .sourceAddress(member)
+                .orElseThrow(() -> new BadInput("--join " + member + ": "
+                        + (new InetSocketAddress(member.host(), member.port()).isUnresolved()
+                                ? "cannot resolve " + member.host()
+                                : "no route from this host")));
     }
 }

@@ -121,6 +121,7 @@ final class SwarmCommand extends CommandGroup {
             footer = {
                 "  overlay-node swarm join --token SWMTKN-1-… 192.168.99.100:2377",
                 "  overlay-node swarm join --token-file /run/secrets/token manager1 manager2",
+                "  overlay-node swarm join --token-file token swarm.example.com:443    # a member's TLS port",
                 "  overlay-node swarm join 10.1.0.100    # the managers have new addresses",
                 "  ssh manager1 overlay-node swarm join-token -q worker | overlay-node swarm join --token-file - manager1"
             })
@@ -144,7 +145,8 @@ final class SwarmCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "MANAGER[:PORT]",
                 arity = "1..*",
-                description = "The addresses of one or more managers. At least one must respond.")
+                description =
+                        "The addresses of one or more managers. At least one must respond. Any member's gossip port or TLS port works too.")
         private List<String> managers = new ArrayList<>();
 
         private @Nullable String text;
@@ -164,7 +166,15 @@ final class SwarmCommand extends CommandGroup {
                     () -> printNotice(
                             "waiting for the node to join (Ctrl-C stops waiting but does not cancel the request)"));
             String done = text == null ? "This node reconnected to its swarm as a " : "This node joined a swarm as a ";
-            return new Output(swarm, List.of(done + swarm.role() + "."));
+            if (swarm.warning() != null) {
+                printNotice("warning: " + swarm.warning());
+            }
+            var lines = new ArrayList<>(List.of(done + swarm.role() + "."));
+            if (swarm.isOutboundOnly()) {
+                lines.add(
+                        "It is outbound-only: NAT or a firewall keeps other nodes from dialing it, so it connects to them.");
+            }
+            return new Output(swarm, lines);
         }
     }
 

@@ -13,6 +13,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
@@ -112,7 +113,7 @@ final class GossipCluster implements Cluster {
         if (gossip != null) {
             InetAddress listen = gossip.listen().address().getAddress();
             InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
-            isFirst = new SeedSearch(gossip, Optional.of(source), progress)
+            isFirst = new SeedSearch(gossip, Optional.of(source), plan.options().links(), progress)
                     .run()
                     .member()
                     .isEmpty();
@@ -139,7 +140,7 @@ final class GossipCluster implements Cluster {
                 ? Optional.of(Underlay.named(options.address().get().host()))
                 : Optional.empty();
 
-        SeedSearch.Found found = new SeedSearch(gossip, given, progress).run();
+        SeedSearch.Found found = new SeedSearch(gossip, given, LinkOptions.DEFAULT, progress).run();
         isFirst = found.member().isEmpty();
         var seeds = new ArrayList<>(gossip.seeds());
         found.member().filter(member -> !seeds.contains(member)).ifPresent(seeds::addFirst);

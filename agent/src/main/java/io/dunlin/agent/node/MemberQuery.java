@@ -1,11 +1,14 @@
 package io.dunlin.agent.node;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.StreamFramer;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +43,12 @@ final class MemberQuery {
         /** Something listens at the address, but does not accept this node's key or label. */
         record Rejected(InetSocketAddress seed) implements Answer {}
 
+        /** A member accepts this node's key on a link, through its TLS port or a proxy. It has sent no list. */
+        record Linked(HostPort seed, InetAddress source) implements Answer {}
+
+        /** A member of a swarm listens at the address. */
+        record Swarm() implements Answer {}
+
         record Unreachable(String reason) implements Answer {}
     }
 
@@ -71,6 +80,9 @@ final class MemberQuery {
 
     /** Returns whether the member responds at its address. A process with another name ignores the ping. */
     boolean isRunning(Message.NodeState member) {
+        if (StandInAddress.is(IpAddress.of(member.address().getAddress()).high())) {
+            return member.state() == Message.State.ALIVE; // It cannot be dialed, so only the other members can tell.
+        }
         try (Socket socket = connect(member.address())) {
             return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN)) instanceof Message.Ack;
         } catch (IOException | ProtocolException _) {

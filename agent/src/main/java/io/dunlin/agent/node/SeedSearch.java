@@ -2,9 +2,12 @@ package io.dunlin.agent.node;
 
 import io.dunlin.agent.log.Progress;
 import io.dunlin.agent.node.MemberQuery.Answer;
+import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Message;
+import io.dunlin.node.LinkOptions;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +35,7 @@ final class SeedSearch {
     private final GossipConfig config;
     private final Optional<InetAddress> given;
     private final MemberQuery query;
+    private final SeedProbe probe;
     private final Progress progress;
 
     /**
@@ -51,7 +55,8 @@ final class SeedSearch {
      * @param config the node's name, seeds, keys and gossip port
      * @param given the underlay address, if the user has chosen one
      */
-    SeedSearch(GossipConfig config, Optional<InetAddress> given, Progress progress) {
+    SeedSearch(GossipConfig config, Optional<InetAddress> given, LinkOptions links, Progress progress) {
+        this.probe = new SeedProbe(links);
         this.config = config;
         this.given = given;
         this.query = new MemberQuery(config, given);
@@ -76,13 +81,16 @@ final class SeedSearch {
     private Optional<Found> attempt() throws SocketException, InterruptedException {
         var replies = new LinkedBlockingQueue<Reply>();
         for (HostPort seed : config.seeds()) {
-            Thread.ofPlatform().daemon().name("dunlin-seed").start(() -> replies.add(ask(seed)));
+            Thread.ofPlatform().daemon().name("dunlin-seed").start(() -> replies.add(probeIfNeeded(ask(seed))));
         }
         var failures = new ArrayList<Reply>();
         while (failures.size() < config.seeds().size()) {
             Reply reply = replies.take();
             if (reply.answer() instanceof Answer.Members members) {
                 return join(members);
+            }
+            if (reply.answer() instanceof Answer.Linked(HostPort seed, InetAddress source)) {
+                return Optional.of(new Found(source, Optional.of(seed)));
             }
             failures.add(reply);
         }
@@ -93,7 +101,12 @@ final class SeedSearch {
             if (failure.answer() instanceof Answer.Unreachable(String reason)) {
                 reasons.add(failure.seed() + " (" + reason + ")");
             } else {
-                progress.blockedBy(rejection(failure.seed()));
+                progress.blockedBy(
+                        failure.answer() instanceof Answer.Swarm
+                                ? "the node at " + failure.seed()
+                                        + " belongs to a swarm: add token-file=FILE, with the output of"
+                                        + " \"overlay-node swarm join-token -q worker\" on a manager"
+                                : rejection(failure.seed()));
                 return Optional.empty();
             }
         }
@@ -118,6 +131,35 @@ final class SeedSearch {
         } catch (IOException | RuntimeException e) {
             return new Reply(seed, null, new Answer.Unreachable(e.toString()));
         }
+    }
+
+    /** A seed that does not answer a gossip call may be a TLS port, behind the proxy, or a member of a swarm. */
+    private Reply probeIfNeeded(Reply reply) {
+        HostPort seed = reply.seed();
+        try {
+            boolean isProxied = reply.answer() instanceof Answer.Unreachable
+                    && probe.hasProxyFor(seed)
+                    && (reply.address() == null || !Underlay.isLocal(reply.address()));
+            if (!isProxied && !(reply.answer() instanceof Answer.Rejected)) {
+                return reply;
+            }
+            Answer answer = switch (probe.identify(seed)) {
+                case SWARM_MEMBER -> new Answer.Swarm();
+                case MEMBER ->
+                    probe.acceptsKey(seed, config)
+                            ? new Answer.Linked(seed, sourceFor(seed))
+                            : new Answer.Rejected(seed.address());
+                case NOTHING, OTHER -> reply.answer();
+            };
+            return new Reply(seed, reply.address(), answer);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            return new Reply(seed, reply.address(), new Answer.Unreachable(e.toString()));
+        }
+    }
+
+    private InetAddress sourceFor(HostPort seed) throws SocketException {
+        Optional<InetAddress> source = given.or(() -> probe.sourceAddress(seed).map(IpAddress::toInetAddress));
+        return source.isPresent() ? source.get() : Underlay.automatic();
     }
 
     /** A seed that resolves to loopback means this host, where a node listens on the automatic address by default. */

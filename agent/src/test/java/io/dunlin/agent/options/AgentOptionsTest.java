@@ -117,7 +117,7 @@ class AgentOptionsTest {
             wait=-1s                       | invalid duration
             log=loud                       | expected error, warn, info or debug
             encrypted                      | add key-file=FILE
-            token-file=t                   | add state=DIRECTORY
+            token-file=t,subnet=10.1.0.0/24 | cannot be combined with option token-file
             token-file=t,state=s,key-file=k | cannot be combined with option token-file
             config=node.yaml,join=a        | set it in node.yaml
             """)

@@ -79,6 +79,18 @@ public interface ClusterMember {
     /** Returns the addresses of the managers. */
     List<InetSocketAddress> managers();
 
+    /** Returns the addresses besides the managers' own at which this node can reach the swarm. They are unresolved. */
+    default List<InetSocketAddress> entryPoints() {
+        return List.of();
+    }
+
+    /**
+     * Remembers the addresses of members that this node has reached, because they can connect it to a manager.
+     *
+     * @param hasRoamed whether this host's address has changed, which breaks the connections to the managers silently
+     */
+    default void onLinksChanged(List<InetSocketAddress> members, boolean hasRoamed) {}
+
     /** Returns a manager's address; empty if it is unknown. */
     Optional<InetSocketAddress> find(String manager);
 

@@ -245,19 +245,21 @@ public final class Membership implements ClusterMember, Closeable {
         return worker.isTemporary();
     }
 
-    /** Returns the addresses besides the managers' own at which this node can reach the swarm. They are unresolved. */
+    @Override
     public List<InetSocketAddress> entryPoints() {
         return worker.addresses().entryPoints();
     }
 
-    /** Remembers the addresses of members that this node has reached, and that can connect it to a manager. */
-    public void addEntryPoints(Collection<InetSocketAddress> addresses) {
-        worker.addresses().addLearned(addresses);
-    }
-
-    /** Closes the connections to the managers, which a change of address may have broken silently. Later RPCs reconnect. */
-    public void resetConnections() throws IOException {
-        worker.resetConnections();
+    @Override
+    public void onLinksChanged(List<InetSocketAddress> members, boolean hasRoamed) {
+        worker.addresses().addLearned(members);
+        try {
+            if (hasRoamed) {
+                worker.resetConnections();
+            }
+        } catch (IOException e) {
+            problem = "cannot close the connections to the managers: " + e.getMessage();
+        }
     }
 
     /** Announces the host's new address. */

@@ -137,6 +137,7 @@ class StoredSwarmTest {
                 .forEach(node -> lines.add("node " + node.name() + " runs "
                         + state.description(node.id()).os() + " on "
                         + state.description(node.id()).hostname()));
+        lines.add("gossip key " + state.removals()); // Departed temporary nodes count too.
         return lines;
     }
 

@@ -1,20 +1,24 @@
 package io.dunlin.daemon.forward;
 
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.TableLimits;
+import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.records.NodeRecord;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -62,7 +66,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
                     requireFree(host, port);
                 }
                 isFound = true;
-                int own = member.local().address().getPort();
+                int own = member.routing().orElseThrow().boundAddress().getPort();
                 return new ClusterDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
             } finally {
                 if (!isFound) {
@@ -78,32 +82,54 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      */
     private static Gossip listen(GossipConfig config) throws IOException {
         try {
-            return Gossip.start(config);
+            return start(config);
         } catch (BindException e) {
-            return Gossip.start(config.listen(new HostPort(config.listen().host(), 0).toString()));
+            return start(config.listen(new HostPort(config.listen().host(), 0).toString()));
         }
     }
 
+    /** The member uses links like the node itself, because behind NAT no other member could send it the tables. */
+    private static Gossip start(GossipConfig config) throws IOException {
+        return Gossip.startRouted(
+                config,
+                GossipListener.NONE,
+                RoutingOptions.withoutDataPath(SeedProbe.dialSettings(LinkOptions.DEFAULT)));
+    }
+
     private static void join(Gossip member, List<HostPort> seeds, Consumer<String> progress)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         boolean isReported = false;
         while (true) {
             Gossip.Joined joined = call(member, seeds);
             if (joined.answered() > 0) {
                 return;
             }
-            Optional<HostPort> rejecting =
-                    seeds.stream().filter(ClusterDiscovery::isListening).findFirst();
-            if (rejecting.isPresent()) {
-                throw new BadInput(
-                        "the member at " + rejecting.get()
-                                + " rejected this node: pass the cluster's keys with --key-file and its label with --label, if it has them (--join does not work with a swarm: join the local node to it with \"overlay-node swarm join\")");
+            for (HostPort seed : seeds) {
+                throwIfRejecting(seed);
             }
             if (!isReported) {
                 progress.accept("waiting for a member to respond: " + String.join(", ", joined.errors()));
                 isReported = true;
             }
             Thread.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    /** Explains why a seed that responds has not let this node join. */
+    private static void throwIfRejecting(HostPort seed) throws IOException {
+        String keys = "the member at " + seed
+                + " rejected this node: pass the cluster's keys with --key-file and its label with --label, if it has them";
+        switch (new SeedProbe(LinkOptions.DEFAULT).identify(seed)) {
+            case SWARM_MEMBER ->
+                throw new BadInput(
+                        "the member at " + seed + " belongs to a swarm, which needs a join token: save the output of"
+                                + " \"overlay-node swarm join-token -q worker\" on a manager in a file, and add --token-file FILE");
+            case MEMBER -> throw new BadInput(keys);
+            case OTHER, NOTHING -> {
+                if (isListening(seed)) {
+                    throw new BadInput(keys + " (a swarm needs --token-file instead)");
+                }
+            }
         }
     }
 
@@ -116,7 +142,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     }
 
     private static boolean isListening(HostPort seed) {
-        try (var socket = new Socket()) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
             return true;
         } catch (IOException e) {

@@ -84,7 +84,7 @@ public record SwarmHandler(SwarmHost host) {
             throw new BadInput(
                     "missing join token: specify --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)");
         }
-        return status();
+        return status().with(host.awaitReachability());
     }
 
     public SwarmReply leave(LeaveSwarm request) throws IOException {
@@ -147,10 +147,15 @@ public record SwarmHandler(SwarmHost host) {
     }
 
     /** Resolves the addresses of a joining node, which prefers the address family in which it reaches the managers. */
-    private static SwarmAddresses resolve(HostAddresses addresses, List<InetSocketAddress> managers) {
+    private SwarmAddresses resolve(HostAddresses addresses, List<InetSocketAddress> managers) {
         boolean prefersIpv4 = !(managers.getFirst().getAddress() instanceof Inet6Address);
         return SwarmAddresses.choose(
-                addresses.advertise(), addresses.listen(), addresses.dataPath(), addresses.dataPathPort(), prefersIpv4);
+                addresses.advertise(),
+                addresses.listen(),
+                addresses.dataPath(),
+                addresses.dataPathPort(),
+                prefersIpv4,
+                host.sourceAddress(managers.getFirst()));
     }
 
     private SwarmReply reply(@Nullable String token) {

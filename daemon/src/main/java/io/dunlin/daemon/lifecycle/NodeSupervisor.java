@@ -3,8 +3,13 @@ package io.dunlin.daemon.lifecycle;
 import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.node.LinkOptions;
+import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Supervises the daemon's node. If the configuration specifies a network interface and that interface's address
  * changes, even during startup, the node is restarted on the new address. The desired state is preserved, including
- * networks and endpoints created from the command line, and workloads keep their addresses.
+ * networks and endpoints created from the command line, and workloads keep their addresses. An outbound-only node
+ * needs no restart.
  */
 public final class NodeSupervisor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -182,6 +188,9 @@ public final class NodeSupervisor implements AutoCloseable {
         if (InterfaceAddress.find(device).isEmpty() || InterfaceAddress.has(device, before) && !isDown) {
             return;
         }
+        if (!isDown && running.node().paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
+            return; // No other node dials its address, so it follows the change without breaking any connection.
+        }
         try {
             move(before, device);
             awaitReady(running);
@@ -202,7 +211,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 + next.node().dataPath() + ", the new address of " + device);
         Optional<GossipConfig> known = gossip.apply(next);
         if (known.isPresent()) {
-            leave(known.get());
+            leave(known.get(), next.options().links());
         }
         running = start(next, mergeCommandState);
         isDown = false;
@@ -237,8 +246,9 @@ public final class NodeSupervisor implements AutoCloseable {
      * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Peers do not
      * accept a known node name from a new address until they have marked that node as left or failed.
      */
-    private static void leave(GossipConfig config) throws InterruptedException {
-        try (var gossip = Gossip.start(config)) {
+    private static void leave(GossipConfig config, LinkOptions links) throws InterruptedException {
+        try (var gossip = Gossip.startRouted(
+                config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)))) {
             long begin = System.nanoTime();
             while (gossip.members().size() < 2 && System.nanoTime() - begin < LEAVE_TIMEOUT.toNanos()) {
                 Thread.sleep(Duration.ofMillis(20));

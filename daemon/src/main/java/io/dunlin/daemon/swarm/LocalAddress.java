@@ -6,6 +6,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -37,6 +38,15 @@ record LocalAddress(IpAddress address, String device) {
      * @throws BadInput if there is no address, or more than one candidate
      */
     static IpAddress toAdvertise(List<LocalAddress> all, boolean prefersIpv4) {
+        return toAdvertise(all, prefersIpv4, Optional.empty());
+    }
+
+    /**
+     * Like {@link #toAdvertise(List, boolean)}, for a joining node.
+     *
+     * @param routed the source address of the route to the swarm, which decides between several candidates
+     */
+    static IpAddress toAdvertise(List<LocalAddress> all, boolean prefersIpv4, Optional<IpAddress> routed) {
         if (all.isEmpty()) {
             throw new BadInput(
                     "this host has no address that other nodes could reach: specify one with --advertise-addr");
@@ -52,6 +62,9 @@ record LocalAddress(IpAddress address, String device) {
                     .toList();
         }
         if (candidates.size() != 1) {
+            if (all.stream().anyMatch(each -> routed.equals(Optional.of(each.address)))) {
+                return routed.orElseThrow();
+            }
             throw new BadInput(
                     "this host has several addresses, so choose the one that other nodes can reach with --advertise-addr: "
                             + format(all));

@@ -61,8 +61,23 @@ public record SwarmAddresses(
             @Nullable String dataPath,
             @Nullable Integer port,
             boolean prefersIpv4) {
+        return choose(advertise, listen, dataPath, port, prefersIpv4, Optional.empty());
+    }
+
+    /**
+     * Chooses the addresses of a joining node.
+     *
+     * @param routed the source address of the route to the swarm, which is the default on a host with several addresses
+     */
+    public static SwarmAddresses choose(
+            @Nullable String advertise,
+            @Nullable String listen,
+            @Nullable String dataPath,
+            @Nullable Integer port,
+            boolean prefersIpv4,
+            Optional<IpAddress> routed) {
         HostPort listening = listen == null ? new HostPort("0.0.0.0", PORT) : parse("--listen-addr", listen);
-        String address = advertise == null ? defaultAddress(listening.host(), prefersIpv4) : address(advertise);
+        String address = advertise == null ? defaultAddress(listening.host(), prefersIpv4, routed) : address(advertise);
         String device = deviceOf(address).orElse(null);
         if (device == null && dataPath == null) {
             throw new BadInput("no interface of this host has the address " + address
@@ -104,9 +119,10 @@ public record SwarmAddresses(
         }
     }
 
-    private static String defaultAddress(String listening, boolean prefersIpv4) {
+    private static String defaultAddress(String listening, boolean prefersIpv4, Optional<IpAddress> routed) {
         return listening.equals("0.0.0.0") || listening.equals("::")
-                ? LocalAddress.toAdvertise(LocalAddress.all(), prefersIpv4).toString()
+                ? LocalAddress.toAdvertise(LocalAddress.all(), prefersIpv4, routed)
+                        .toString()
                 : listening;
     }
 

@@ -3,17 +3,22 @@ package io.dunlin.daemon.swarm;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Reachability;
 import io.dunlin.swarm.assembly.Credentials;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmBackup;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,6 +31,9 @@ public final class SwarmHost implements AutoCloseable {
 
     private static final String ALREADY_MEMBER =
             "this node is already part of a swarm: run \"overlay-node swarm leave\" before creating or joining another one";
+
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CHECK_POLL_INTERVAL = Duration.ofMillis(20);
 
     private final String name;
     private final Path directory;
@@ -165,6 +173,32 @@ public final class SwarmHost implements AutoCloseable {
         requireNoMembership();
         completeJoin(SwarmMembership.join(settings(addresses), token, managers), addresses);
         node.restart("it has joined a swarm");
+    }
+
+    /** Returns the local address of the route to a member, or to the proxy that leads there. */
+    public Optional<IpAddress> sourceAddress(InetSocketAddress member) {
+        return new SeedProbe(node.links()).sourceAddress(new HostPort(member.getHostString(), member.getPort()));
+    }
+
+    /** Waits a few seconds for the dial-back check of a node that has just started in a swarm, and returns its result. */
+    public Reachability awaitReachability() throws InterruptedIOException {
+        Optional<OverlayNode> running = node.running();
+        if (running.isEmpty() || status().isManager()) {
+            return Reachability.UNKNOWN;
+        }
+        long begin = System.nanoTime();
+        try {
+            // Members of earlier versions offer no check, so a node that has peers has nothing to wait for.
+            while (running.get().paths().reachability().state() == Reachability.State.UNKNOWN
+                    && running.get().peers().all().isEmpty()
+                    && System.nanoTime() - begin < CHECK_TIMEOUT.toNanos()) {
+                Thread.sleep(CHECK_POLL_INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        return running.get().paths().reachability();
     }
 
     public boolean isMember() {

@@ -110,5 +110,14 @@ class ServiceAndControlTest {
         assertThat(web.awaitValue("ready as ")).isEqualTo(address);
         client.send("await web");
         assertThat(client.awaitValue("await web -> ")).isEqualTo("[web]");
+
+        Child guest = host.java(Puppet.class, "call web")
+                .agent("name=guest,network=backend,encrypted" + join)
+                .start();
+        assertThat(guest.awaitValue("call web -> ")).isEqualTo("web");
+        assertThat(guest.output()).contains("temporary node guest of swarm");
+        assertThat(manager.overlayNode("node", "ls", "--node", "manager").run()).containsPattern("guest .* temporary");
+        guest.terminate();
+        assertThat(manager.overlayNode("node", "ls", "--node", "manager").run()).doesNotContain("guest");
     }
 }

@@ -15,9 +15,11 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PortPolicy;
+import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.manage.Ingress;
+import io.dunlin.swarm.overlay.LinkTunnels;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
@@ -107,7 +109,8 @@ public final class SwarmMembership implements Closeable {
 
     SwarmMembership(Settings settings, Opener opener) throws IOException {
         this.settings = settings;
-        this.host = SystemHost.get();
+        Host system = SystemHost.get();
+        this.host = system.tunnels(new LinkTunnels(LinkSetup.of(settings.links()), system));
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());
         this.directory = Objects.requireNonNullElse(settings.directory(), Path.of(""));

@@ -26,13 +26,12 @@ record NodeLocation(boolean isUp, boolean isOutboundOnly, Optional<IpAddress> ad
         var all = new HashMap<String, NodeLocation>();
         for (PeerStatus peer : node.peers().all()) {
             IpAddress vtep = peer.path().vtep();
-            boolean isOutboundOnly = StandInAddress.is(vtep.high());
             all.put(
                     peer.name(),
                     new NodeLocation(
                             peer.state() != PeerStatus.State.FAILED,
-                            isOutboundOnly,
-                            isOutboundOnly
+                            node.peers().isOutboundOnly(peer.name()),
+                            StandInAddress.is(vtep.high())
                                     ? Optional.ofNullable(sources.get(peer.name()))
                                             .map(InetSocketAddress::getAddress)
                                             .map(IpAddress::of)

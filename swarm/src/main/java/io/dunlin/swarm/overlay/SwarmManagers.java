@@ -6,6 +6,8 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.gossip.links.LinkServer;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
@@ -13,10 +15,16 @@ import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects an overlay node to the managers of its swarm. */
@@ -115,7 +123,56 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
+    public boolean isPinned() {
+        return membership.assignments().filter(each -> each.view().raftId() > 0).isPresent();
+    }
+
+    @Override
+    public List<HostPort> linkSeeds() {
+        return Stream.concat(membership.entryPoints().stream(), currentManagers(id -> !id.equals(membership.node())))
+                .map(LinkTunnels::hostPort)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns this node's own manager first, and then the others in random order, which spreads the connections. */
+    @Override
+    public List<InetSocketAddress> managerAddresses() {
+        var others = new ArrayList<>(
+                currentManagers(id -> !id.equals(membership.node())).toList());
+        Collections.shuffle(others, host.random());
+        return Stream.concat(currentManagers(membership.node()::equals), others.stream())
+                .toList();
+    }
+
+    private Stream<InetSocketAddress> currentManagers(Predicate<String> isWanted) {
+        return membership.assignments().stream()
+                .flatMap(assignments -> assignments.view().managers().stream())
+                .filter(isWanted)
+                .flatMap(id -> membership.find(id).stream());
+    }
+
+    @Override
+    public void onLinkServer(LinkServer server) {
+        if (host.tunnels() instanceof LinkTunnels tunnels) {
+            tunnels.setServer(server);
+        }
+    }
+
+    @Override
+    public void onHomeLinks(List<HostPort> dialed, boolean hasRoamed) {
+        // Storing the addresses writes a file, and the caller must not block.
+        Thread.ofVirtual()
+                .name("dunlin-entry-points")
+                .start(() -> membership.onLinksChanged(
+                        dialed.stream().map(HostPort::address).toList(), hasRoamed));
+    }
+
+    @Override
     public void stop() {
+        if (host.tunnels() instanceof LinkTunnels tunnels) {
+            tunnels.setServer(null);
+        }
         ManagedAddresses allocator = addresses;
         if (allocator != null) {
             allocator.stop();

@@ -1,7 +1,10 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.Reachability;
 import io.dunlin.swarm.assembly.MemberStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param managers the addresses of the managers
  * @param trouble the reason why the node cannot reach a manager, or empty if it can
  * @param token a join token, or null if the request does not return one
+ * @param isOutboundOnly whether a node that has just joined cannot be dialed, and is reached through other members
+ * @param warning why a node that has just joined can neither be dialed nor become outbound-only, or null
  */
 public record SwarmReply(
         String swarm,
@@ -25,7 +30,12 @@ public record SwarmReply(
         List<String> managers,
         String trouble,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token,
+
+        @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        boolean isOutboundOnly,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
     public SwarmReply {
         managers = List.copyOf(managers);
     }
@@ -39,7 +49,23 @@ public record SwarmReply(
                 status.isManager() ? "manager" : "worker",
                 status.managers().stream().map(HostPort::toString).toList(),
                 status.error(),
-                token);
+                token,
+                false,
+                null);
+    }
+
+    /** Adds the result of the dial-back check. */
+    public SwarmReply with(Reachability reachability) {
+        return new SwarmReply(
+                swarm,
+                node,
+                name,
+                role,
+                managers,
+                trouble,
+                token,
+                reachability.state() == Reachability.State.OUTBOUND_ONLY,
+                reachability.state() == Reachability.State.UNREACHABLE ? reachability.reason() : null);
     }
 
     /** Returns a string representation that omits the join token. */

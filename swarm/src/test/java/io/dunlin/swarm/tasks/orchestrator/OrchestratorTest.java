@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
+import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.cluster.state.TemporaryNodes;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
@@ -227,6 +230,40 @@ class OrchestratorTest {
         converge();
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
         assertThat(orchestrator.lostNodes().current()).isEmpty();
+    }
+
+    @Test
+    void theLeaderRemovesAVanishedTemporaryNodeAndLaterRotatesTheKeys() {
+        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
+        swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
+        c.cutOff(true);
+        agents.remove(c);
+        gossipMembers.remove("c");
+        Duration mostOfTheGrace = TemporaryNodeReaper.GRACE.minusSeconds(1);
+        converge();
+        swarm.time.advance(mostOfTheGrace);
+        gossipMembers.add("laptop");
+        converge();
+        gossipMembers.remove("laptop");
+        converge();
+        swarm.time.advance(mostOfTheGrace);
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t")))
+                .as("it was back in between")
+                .isFalse();
+
+        orchestrator = orchestrator(swarm.leader, swarm.host); // as on a new leader
+        converge();
+        swarm.time.advance(TemporaryNodeReaper.GRACE);
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t"))).isTrue();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved(c.node()))).isFalse();
+        assertThat(log).containsOnlyOnce("removed temporary node laptop (t), which has stopped responding");
+        assertThat(swarm.<Integer>read(ClusterState::removals)).isZero();
+
+        swarm.time.advance(TemporaryNodes.ROTATION_DELAY);
+        converge();
+        assertThat(swarm.<Integer>read(ClusterState::removals)).isOne();
     }
 
     @Test
