@@ -307,7 +307,8 @@ class FormerManagerTest {
         worker.close();
         Credentials legacy = underOldRoot(worker.node(), Role.WORKER);
         var _ = call(legacy, watch());
-        assertThat(read(first, ClusterState::level)).isEqualTo(ClusterState.NODE_KEYS_LEVEL);
+        // The leader raises the level further within a second.
+        assertThat(read(first, ClusterState::level)).isGreaterThanOrEqualTo(ClusterState.NODE_KEYS_LEVEL);
 
         first.requireManager().rotateRootCa();
         assertLockedOut(underOldRoot(worker.node(), Role.WORKER));
