@@ -140,7 +140,8 @@ final class StatusCommand extends ClientCommand {
             lines.add("no known peers");
             return;
         }
-        var table = new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS", "RTT", "PATH");
+        var table =
+                new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS", "KEYS", "RTT", "PATH");
         for (StatusReply.Peer peer : peers) {
             PathReply path = peer.state().equals("failed") ? null : peer.path();
             table.row(
@@ -150,6 +151,7 @@ final class StatusCommand extends ClientCommand {
                     peer.packets(),
                     Objects.requireNonNullElse(peer.lastContact(), "never"),
                     String.valueOf(peer.endpoints()),
+                    Objects.requireNonNullElse(peer.keys(), ""),
                     path == null ? "" : PathText.roundTrip(path.roundTripMillis()),
                     path == null ? "" : PathText.kind(path));
         }

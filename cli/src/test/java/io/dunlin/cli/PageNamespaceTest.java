@@ -142,7 +142,7 @@ class PageNamespaceTest {
         awaitText(browser, ".rows", "sick.1", "unhealthy");
         await(() -> manager.command("service", "ps", "sick").contains("turnstone"));
         browser.evaluate("document.getElementById('tab-nodes').click()");
-        awaitText(browser, ".rows", "manager, leader", "worker", "linux/");
+        awaitText(browser, ".rows", "manager, leader", "worker", "linux/", "direct", "\u202fms", "signed");
 
         for (String resource : List.of("overview", "status", "stats")) {
             assertThat(lab.run("h1", "curl", "-sf", "http://localhost:8642/v1/" + resource)

@@ -58,7 +58,8 @@ class StatusCommandTest {
                                 "open",
                                 "2026-01-31T11:00:00Z",
                                 1,
-                                new PathReply("direct", null, "192.168.39.2:4789", 0.25)),
+                                new PathReply("direct", null, "192.168.39.2:4789", 0.25),
+                                "signed"),
                         new StatusReply.Peer(
                                 "laptop",
                                 "alive",
@@ -66,7 +67,8 @@ class StatusCommandTest {
                                 "open",
                                 null,
                                 0,
-                                new PathReply("relayed", "host2", "192.168.39.2:4789", 31.27)),
+                                new PathReply("relayed", "host2", "192.168.39.2:4789", 31.27),
+                                "signed"),
                         new StatusReply.Peer(
                                 "long-name",
                                 "failed",
@@ -74,10 +76,11 @@ class StatusCommandTest {
                                 "unknown",
                                 null,
                                 0,
-                                new PathReply("direct", null, "192.168.39.30:4789", 0.3))),
+                                new PathReply("direct", null, "192.168.39.30:4789", 0.3),
+                                null)),
                 List.of(backend),
                 List.of(web),
-                new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 1),
+                new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 2, Map.of("shared", 0, "signed", 2)),
                 List.of(new StatusReply.Waiting("endpoint web.2 of backend", "process 7 does not run")),
                 List.of(
                         new Problem(Problem.WAITING, "endpoint web.2 of backend", "process 7 does not run"),
@@ -89,16 +92,16 @@ class StatusCommandTest {
                   node long-name: down
                 gossip on 192.168.39.1:7946
                 reachability: reachable, seen as 192.168.39.1
-                PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS   RTT      PATH
-                host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1           0.25ms   direct
-                laptop      alive    outbound-only   open      never                  0           31.3ms   relayed by host2
-                long-name   failed   192.168.39.30   unknown   never                  0           -        -
+                PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS   KEYS     RTT      PATH
+                host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1           signed   0.25ms   direct
+                laptop      alive    outbound-only   open      never                  0           signed   31.3ms   relayed by host2
+                long-name   failed   192.168.39.30   unknown   never                  0           -        -        -
                 network backend: VNI 4096, 10.0.0.0/24, MTU 1409, encrypted
                   ENDPOINT   ADDRESSES   NODE    WHERE
                   web.1      10.0.0.2    host1   eth0 in /run/netns/web1
                   db         10.0.0.13   host2   -
                 service backend/web: 10.0.0.4, 80:8080/tcp, 0 of 0 backends healthy
-                keys: epoch 3, next due 2026-01-31T12:00:00Z, nodes to send to 1
+                keys: epoch 3, next due 2026-01-31T12:00:00Z, nodes to send to 2 (2 signed)
                 """.lines().toArray(String[]::new));
     }
 

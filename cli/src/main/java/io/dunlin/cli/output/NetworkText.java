@@ -101,8 +101,12 @@ public final class NetworkText {
     }
 
     public static String keys(KeysReply keys) {
+        String protection = keys.protection().entrySet().stream()
+                .filter(each -> each.getValue() > 0)
+                .map(each -> each.getValue() + " " + each.getKey())
+                .collect(Collectors.joining(", "));
         return (keys.epoch() == 0 ? "none yet" : "epoch " + keys.epoch() + ", next due " + keys.due())
-                + ", nodes to send to " + keys.peers()
+                + ", nodes to send to " + keys.peers() + (protection.isEmpty() ? "" : " (" + protection + ")")
                 + (keys.waitingFor().isEmpty() ? "" : ", waiting for " + String.join(", ", keys.waitingFor()));
     }
 }

@@ -11,8 +11,7 @@ import io.dunlin.node.OverlayNode;
  */
 record KeyHandler(OverlayNode node, boolean mayReveal) {
     KeysReply status() {
-        return node.keys()
-                .map(KeysReply::of)
+        return KeysReply.of(node)
                 .orElseThrow(
                         () -> new BadInput(
                                 "node " + node.name()

@@ -18,14 +18,19 @@ import io.dunlin.daemon.handlers.plane.LocalServices;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Handles the control API requests for the local node's status, counters, configuration and address pools. */
 record NodeHandler(OverlayNode node, FileReload configuration, LocalServices services) {
     private static final int MAX_TRACED_PACKETS = 10_000;
+    private static final Pattern STAND_IN = Pattern.compile("\\b100::[0-9a-f:]*[0-9a-f]");
 
     StatusReply status() {
         List<StatusReply.Waiting> waiting = configuration.networks().waiting().stream()
@@ -67,7 +72,7 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         node.trace(packets, lines::offer);
         try {
             for (int i = 0; i < packets; i++) {
-                client.send(StreamReply.ofLine(lines.take()));
+                client.send(StreamReply.ofLine(withNodeNames(lines.take())));
             }
             client.send(StreamReply.END);
         } catch (InterruptedException e) {
@@ -75,6 +80,17 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         } finally {
             watcher.interrupt();
         }
+    }
+
+    /** Replaces the stand-in addresses in a trace line, which mean nothing to the user, with the names of their nodes. */
+    private String withNodeNames(String line) {
+        return STAND_IN.matcher(line)
+                .replaceAll(address -> node.peers().all().stream()
+                        .map(PeerStatus::name)
+                        .filter(name -> StandInAddress.of(name).toString().equals(address.group()))
+                        .findAny()
+                        .map(name -> Matcher.quoteReplacement("node " + name))
+                        .orElse(address.group()));
     }
 
     ReloadReply reload(Reload request) throws IOException {

@@ -59,6 +59,7 @@ const LISTS = [
       column('Path', '1.6fr', row => pathText(row.path), {full: row => [pathText(row.path), row.path?.address].filter(Boolean).join(' at '), state: row => row.path?.kind ?? ''}),
       column('Round trip', '90px', row => milliseconds(row.path?.roundTripMillis), {by: row => row.path?.roundTripMillis ?? -1, isNumber: true}),
       column('Data path', '1.8fr', row => row.address),
+      column('Keys', '70px', row => row.keys ?? ''),
       column('Last contact', '1fr', row => row.lastContact ? ago(row.lastContact) : ''),
       column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
     ],

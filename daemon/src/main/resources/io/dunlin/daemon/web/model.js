@@ -96,7 +96,7 @@ function workloads(stats) {
 function hosts(status, endpoints, members) {
   const all = new Map([[status.node, {name: status.node, state: 'alive', packets: 'open', address: status.dataPath, isSelf: true, endpoints: []}]]);
   for (const peer of status.peers) {
-    all.set(peer.name, {name: peer.name, state: peer.state, packets: peer.packets, address: peer.dataPath || 'outbound-only', path: peer.state === 'failed' ? undefined : peer.path, lastContact: peer.lastContact, endpoints: []});
+    all.set(peer.name, {name: peer.name, state: peer.state, packets: peer.packets, address: peer.dataPath || 'outbound-only', path: peer.state === 'failed' ? undefined : peer.path, keys: peer.keys ?? '', lastContact: peer.lastContact, endpoints: []});
   }
   for (const member of members) {
     // A reinstalled host gossips under its name plus the start of its ID.

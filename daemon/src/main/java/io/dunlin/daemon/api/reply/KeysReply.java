@@ -1,7 +1,14 @@
 package io.dunlin.daemon.api.reply;
 
-import io.dunlin.node.KeysStatus;
+import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.node.OverlayNode;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The state of key rotation for encrypted networks.
@@ -10,14 +17,29 @@ import java.util.List;
  * @param due the time of the next rotation (RFC 3339)
  * @param waitingFor the nodes that have not yet completed the current rotation
  * @param peers the number of nodes to which encrypted packets can be sent
+ * @param protection the number of peers whose keys are {@code shared}, {@code pairwise} or {@code signed}
  */
-public record KeysReply(long epoch, String due, List<String> waitingFor, int peers) {
+public record KeysReply(long epoch, String due, List<String> waitingFor, int peers, Map<String, Integer> protection) {
     public KeysReply {
         waitingFor = List.copyOf(waitingFor);
+        // Nodes of release 0.2.0 and older do not send "protection".
+        protection = protection == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(protection));
     }
 
-    public static KeysReply of(KeysStatus status) {
-        return new KeysReply(status.epoch(), status.due().toString(), status.waitingFor(), status.peers());
+    /** Returns the state of a node's keys, or empty if it does not rotate keys. */
+    public static Optional<KeysReply> of(OverlayNode node) {
+        Collection<KeyProtection> ofPeers = node.keyProtection().values();
+        var counts = new LinkedHashMap<String, Integer>();
+        for (KeyProtection each : KeyProtection.values()) {
+            counts.put(text(each), Collections.frequency(ofPeers, each));
+        }
+        return node.keys()
+                .map(keys ->
+                        new KeysReply(keys.epoch(), keys.due().toString(), keys.waitingFor(), keys.peers(), counts));
+    }
+
+    static String text(KeyProtection protection) {
+        return protection.name().toLowerCase(Locale.ROOT);
     }
 
     /** The node's IPsec security associations, including their keys, formatted as rows for Wireshark's ESP SA table. */

@@ -83,7 +83,7 @@ public record StatsReply(
                 node.socketKind(),
                 networks,
                 node.cluster().orElse(null),
-                node.keys().map(KeysReply::of).orElse(null),
+                KeysReply.of(node).orElse(null),
                 counters,
                 drops,
                 stats.errors());

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -15,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,8 @@ public record StatusReply(
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
      * @param endpoints the number of endpoints that the peer has in this node's networks
      * @param path the path to the peer, or null in the reply of release 0.2.0 or older
+     * @param keys how the keys for the peer are protected: {@code shared}, {@code pairwise} or {@code signed}; null if
+     *     there are none
      */
     public record Peer(
             String name,
@@ -76,8 +80,11 @@ public record StatusReply(
             String lastContact,
 
             int endpoints,
-            @Nullable PathReply path) {
-        static Peer of(PeerStatus peer, OptionalInt freePort, PathReply path) {
+            @Nullable PathReply path,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String keys) {
+        static Peer of(PeerStatus peer, OptionalInt freePort, PathReply path, @Nullable KeyProtection keys) {
             IpAddress vtep = peer.path().vtep();
             return new Peer(
                     peer.name(),
@@ -88,7 +95,8 @@ public record StatusReply(
                     peer.path().state().name().toLowerCase(Locale.ROOT),
                     time(peer.path().lastContact()),
                     peer.endpoints(),
-                    path);
+                    path,
+                    keys == null ? null : KeysReply.text(keys));
         }
 
         private static @Nullable String time(@Nullable Instant instant) {
@@ -174,6 +182,7 @@ public record StatusReply(
         List<OverlayNetwork> networks = node.networks();
         var paths = new HashMap<String, PathReply>();
         node.paths().all().forEach(path -> paths.put(path.peer(), PathReply.of(path)));
+        Map<String, KeyProtection> keys = node.keyProtection();
         Reachability reachability = node.paths().reachability();
         return new StatusReply(
                 node.name(),
@@ -187,11 +196,12 @@ public record StatusReply(
                         .map(each -> Peer.of(
                                 each,
                                 node.peers().freePort(each.name()),
-                                paths.getOrDefault(each.name(), PathReply.NONE)))
+                                paths.getOrDefault(each.name(), PathReply.NONE),
+                                keys.get(each.name())))
                         .toList(),
                 networks.stream().map(each -> Network.of(node.name(), each)).toList(),
                 services,
-                node.keys().map(KeysReply::of).orElse(null),
+                KeysReply.of(node).orElse(null),
                 waiting,
                 node.health().problems());
     }
