@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +50,19 @@ final class Machine {
 
     /** Starts the node with further options of {@code run}, and waits until its control socket accepts requests. */
     void start(String... options) {
+        start(Map.of(), options);
+    }
+
+    /** Starts the node with further environment variables. It never inherits a proxy from the test's environment. */
+    void start(Map<String, String> environment, String... options) {
         var command = new ArrayList<>(
                 List.of("ip", "netns", "exec", lab.path(name).getFileName().toString()));
         command.addAll(OwnProgram.command(
                 "run", "--name", name, "--state", disk.resolve("state").toString()));
         command.addAll(List.of(options));
         var process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log().toFile());
+        process.environment().keySet().removeAll(List.of("HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"));
+        process.environment().putAll(environment);
         process.environment().put("XDG_RUNTIME_DIR", disk.toString());
         try {
             node = process.start();

@@ -22,6 +22,14 @@ public final class TlsStream implements SocketStream {
     /** The engine queues an answer to each key update, so a peer that never reads could otherwise fill the heap. */
     private static final int MAX_UNANSWERED_RECORDS = 16;
 
+    /**
+     * The number of records at the start of a stream that are kept small. The JDK uses the CPU's AES instructions only
+     * in code that has been called some thousand times. With full records, the first hundred megabytes would be slow.
+     */
+    private static final int SMALL_RECORDS = 20_000;
+
+    private static final int SMALL_RECORD_BYTES = 1024;
+
     private final SocketChannel channel;
     private final SSLEngine engine;
     private final int recordSize;
@@ -31,6 +39,7 @@ public final class TlsStream implements SocketStream {
     private ByteBuffer received;
     private ByteBuffer unsent;
 
+    private long sentRecords;
     private int unansweredRecords;
     private boolean isAtEnd;
 
@@ -186,13 +195,25 @@ public final class TlsStream implements SocketStream {
         unsent.clear();
         try {
             do {
-                SSLEngineResult result = engine.wrap(source, unsent);
+                SSLEngineResult result = wrapRecord(source);
                 if (result.bytesProduced() == 0 && (source.hasRemaining() || engine.isOutboundDone())) {
                     throw new SSLException("the TLS connection cannot send: " + result.getStatus());
                 }
             } while (source.hasRemaining() && unsent.remaining() >= recordSize);
         } finally {
             unsent.flip();
+        }
+    }
+
+    private SSLEngineResult wrapRecord(ByteBuffer source) throws SSLException {
+        int limit = source.limit();
+        if (sentRecords++ < SMALL_RECORDS) {
+            source.limit(Math.min(limit, source.position() + SMALL_RECORD_BYTES));
+        }
+        try {
+            return engine.wrap(source, unsent);
+        } finally {
+            source.limit(limit);
         }
     }
 
