@@ -206,15 +206,18 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     /** Returns the problems that concern this node's own reachability. */
     List<Problem> problems() {
         Reachability own = reachability();
-        String obstacle = PathReports.obstacle(context.reachedAt(), own.observedAddress());
         if (own.state() == Reachability.State.UNREACHABLE) {
-            return List.of(new Problem(Problem.NODE, "this node", obstacle + ": " + own.reason()));
+            return List.of(new Problem(Problem.NODE, "this node", "other nodes cannot dial it: " + own.reason()));
         }
         if (own.state() != Reachability.State.OUTBOUND_ONLY) {
             return List.of();
         }
         if (own.homes().isEmpty()) {
-            return List.of(new Problem(Problem.NODE, "this node", obstacle + ", and it has no link to any member"));
+            return List.of(
+                    new Problem(
+                            Problem.NODE,
+                            "this node",
+                            "it is behind NAT or a firewall, and has no link to any member: check its outgoing TCP connections"));
         }
         return own.membersWithoutSupport().stream()
                 .map(name -> new Problem(
@@ -234,21 +237,17 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
 
     @Override
     public synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
-        String obstacle = PathReports.obstacle(context.reachedAt(), check.observed());
-        switch (check.state()) {
-            case OUTBOUND_ONLY -> becomeOutboundOnly(obstacle);
-            case UNREACHABLE -> {
-                String next = obstacle + ": " + check.reason();
-                if (!next.equals(warning)) {
-                    LOG.warn("node {}: {}", context.name(), next);
-                }
-                warning = next;
-            }
-            case REACHABLE, UNKNOWN -> warning = "";
+        if (check.state() == io.dunlin.gossip.routing.Reachability.State.OUTBOUND_ONLY) {
+            becomeOutboundOnly(check.reason());
         }
+        String next = check.state() == io.dunlin.gossip.routing.Reachability.State.UNREACHABLE ? check.reason() : "";
+        if (!next.isEmpty() && !next.equals(warning)) {
+            LOG.warn("node {}: other nodes cannot dial this node: {}", context.name(), next);
+        }
+        warning = next;
     }
 
-    private void becomeOutboundOnly(String obstacle) {
+    private void becomeOutboundOnly(String reason) {
         if (isOutboundOnly) {
             return;
         }
@@ -257,7 +256,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
         context.prober().stopWatchingAddress();
         announce();
         refreshAgent();
-        LOG.info("node {}: {}: joining as an outbound-only node, with all traffic encrypted", context.name(), obstacle);
+        LOG.info("node {}: joining as an outbound-only node, because {}", context.name(), reason);
     }
 
     @Override

@@ -133,14 +133,20 @@ final class NatLab implements AutoCloseable {
     }
 
     OverlayNode start(String name, String address, String seed, NodeOptions options) throws IOException {
-        var gossip = GossipConfig.named(name).listen(address).encrypted(KeyRing.of(new byte[32]));
-        var config = NodeConfig.named(name).dataPath(address).gossip(address.equals(seed) ? gossip : gossip.join(seed));
-        OverlayNode node = hosts.start(name, config, options);
+        OverlayNode node = hosts.start(name, config(name, address, seed), options);
         nodes.put(name, node);
         for (OverlayNetwork network : node.networks(List.of(PLAIN, ENCRYPTED))) {
             hosts.attach(network, workload(name, network.spec()), address(name, network.spec()));
         }
         return node;
+    }
+
+    static NodeConfig config(String name, String address, String seed) {
+        var gossip = GossipConfig.named(name).listen(address).encrypted(KeyRing.of(new byte[32]));
+        return NodeConfig.named(name)
+                .dataPath(address)
+                .underlayMtu(1500)
+                .gossip(address.equals(seed) ? gossip : gossip.join(seed));
     }
 
     OverlayNode node(String name) {
@@ -164,7 +170,7 @@ final class NatLab implements AutoCloseable {
     private boolean knowsAll(OverlayNode node) {
         int others = nodes.size() - 1;
         return node.cluster().orElseThrow().endpoints() == 2 * others
-                && node.keys().orElseThrow().peers() == others;
+                && node.keys().orElseThrow().peers() == node.peers().all().size();
     }
 
     /** Both ends of a TCP connection between two workloads. */

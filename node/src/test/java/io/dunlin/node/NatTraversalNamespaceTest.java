@@ -174,7 +174,7 @@ class NatTraversalNamespaceTest {
         lab.publicHost("c", "192.168.39.3/24");
         lab.lab().host("six", "fd39::6/64");
         lab.nft("b", "table ip wall { chain in { type filter hook input priority 0; ip saddr 192.168.39.3 drop; }; }");
-        lab.start("a", SEED);
+        RelayProcess.start(lab, "a");
         lab.start("b", "192.168.39.2");
         lab.start("c", "192.168.39.3");
         lab.start("six", "fd39::6", "[fd39::1]", OPTIONS);
@@ -186,14 +186,40 @@ class NatTraversalNamespaceTest {
         assertThat(lab.node("b").paths().ping("a", PATIENCE)).isPresent();
         assertThat(lab.node("b").paths().reachability().state()).isEqualTo(Reachability.State.REACHABLE);
 
-        awaitPath("six", "a", Kind.PUNCHED, "fd39:0:0:0:0:0:0:1");
-        exchange(lab.connect("six", "b", PLAIN));
+        awaitPath("six", "b", Kind.RELAYED, "fd39:0:0:0:0:0:0:1");
         exchange(lab.connect("c", "six", ENCRYPTED));
         assertThat(lab.path("b", "six").relay()).isEqualTo("a");
 
         lab.nft("b", "flush ruleset");
         awaitPath(walled, "b", "c", path -> path.kind() == Kind.DIRECT);
         awaitPath(walled, "c", "b", path -> path.kind() == Kind.DIRECT);
+    }
+
+    @Test
+    void withoutRelaysABlockedPairUsesALinkAndTwoOutboundOnlyNodesReportThatTheyHaveNoPath() throws IOException {
+        NodeOptions options = OPTIONS.relay(RelayOptions.OFF);
+        lab.publicHost("b", "192.168.39.2/24");
+        lab.router(1, Router.TCP_ONLY);
+        lab.router(2, Router.TCP_ONLY);
+        lab.start("a", SEED, SEED, options);
+        OverlayNode b = lab.start("b", "192.168.39.2", SEED, options);
+        Await.await(lab::describe, () -> b.paths().reachability().state() == Reachability.State.REACHABLE);
+        lab.nft("b", "table ip wall { chain in { type filter hook input priority 0; udp dport 4789 drop; }; }");
+        OverlayNode one = lab.start("one", lab.behind("one", 1, 2), SEED, options);
+        lab.start("two", lab.behind("two", 2, 2), SEED, options);
+        lab.awaitCluster();
+
+        awaitPath("one", "a", Kind.LINK, SEED);
+        assertThat(lab.path("one", "two").kind()).isEqualTo(Kind.NONE);
+        Await.await(
+                lab::describe,
+                () -> one.health().problems().stream()
+                        .anyMatch(problem -> problem.subject().equals("node two")
+                                && problem.detail().contains("NAT")));
+
+        Await.await(lab::describe, () -> lab.path("a", "b").kind() == Kind.LINK);
+        exchange(lab.connect("a", "b", PLAIN));
+        Await.await(lab::describe, () -> b.health().problems().isEmpty());
     }
 
     @Test

@@ -4,10 +4,12 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,13 +34,28 @@ final class HostRoutes implements LocalAddresses.Host {
             return found == null
                     ? List.of()
                     : found.inetAddresses()
-                            .filter(each -> !each.isLinkLocalAddress()
-                                    || IpAddress.of(each).equals(address))
+                            .filter(each -> IpAddress.of(each).equals(address) || isAvailable(each))
                             .map(IpAddress::of)
                             .toList();
         } catch (SocketException e) {
             LOG.debug("cannot list the addresses of this host: {}", e.getMessage());
             return List.of(address);
+        }
+    }
+
+    /**
+     * Returns whether a global address can be bound. It cannot during duplicate address detection, or if the JDK has
+     * listed an IPv6 address of the process's network namespace instead of the thread's.
+     */
+    private static boolean isAvailable(InetAddress address) {
+        if (address.isLinkLocalAddress()) {
+            return false;
+        }
+        try (var channel = DatagramChannel.open()) {
+            channel.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (IOException | UnsupportedAddressTypeException _) {
+            return false;
         }
     }
 }

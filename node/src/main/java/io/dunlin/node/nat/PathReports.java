@@ -8,7 +8,6 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.traversal.NatReport;
 import io.dunlin.node.traversal.PathFinder;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,19 +114,5 @@ public final class PathReports {
             case ENDPOINT_INDEPENDENT -> Reachability.Nat.ENDPOINT_INDEPENDENT;
             case ENDPOINT_DEPENDENT -> Reachability.Nat.ENDPOINT_DEPENDENT;
         };
-    }
-
-    /**
-     * Says why other nodes cannot dial this one.
-     *
-     * @param advertised the address that the node advertises
-     * @param observed the source address that a member saw, or null if it is unknown
-     */
-    public static String obstacle(IpAddress advertised, @Nullable InetSocketAddress observed) {
-        IpAddress seen = observed == null || observed.isUnresolved() ? advertised : IpAddress.of(observed.getAddress());
-        return "other nodes cannot dial this node at " + advertised
-                + (seen.equals(advertised) || seen.isIpv4() != advertised.isIpv4()
-                        ? ", because of a firewall or NAT"
-                        : ", because it is behind NAT (they see it as " + seen + ")");
     }
 }
