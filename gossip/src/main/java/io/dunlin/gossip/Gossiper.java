@@ -37,6 +37,11 @@ final class Gossiper {
         clock.schedule(profile.gossipInterval().toNanos(), this::tick);
         long now = clock.nanoTime();
         table.purgeDeparted(now, profile.gossipToTheDead().toNanos());
+        gossip();
+    }
+
+    /** Runs one round. */
+    void gossip() {
         if (table.size() == 1) {
             return;
         }

@@ -44,6 +44,9 @@ interface Layer {
      */
     void remoteState(byte[] state, boolean join, @Nullable InetSocketAddress from);
 
+    /** Compares the layer's state with that of a member at once, if the layer has any. */
+    default void compareWith(String member) {}
+
     void joined(Member member);
 
     /** Called when a member's address, metadata or versions change. */

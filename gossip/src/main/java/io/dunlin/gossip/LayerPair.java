@@ -42,6 +42,11 @@ record LayerPair(Layer tables, UserMessages messages) implements Layer {
     }
 
     @Override
+    public void compareWith(String member) {
+        tables.compareWith(member);
+    }
+
+    @Override
     public void joined(Member member) {
         tables.joined(member);
     }

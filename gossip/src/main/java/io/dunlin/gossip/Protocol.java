@@ -194,7 +194,7 @@ final class Protocol {
         InetSocketAddress address = advertised(bound);
         layer.start(membership);
         roster.start(address);
-        routing.started(new RoutedMembership(table, roster, meta, pushPuller, drops), address);
+        routing.started(new RoutedMembership(table, roster, meta, pushPuller, gossiper, layer, drops), address);
         prober.start();
         gossiper.start();
         pushPuller.start();

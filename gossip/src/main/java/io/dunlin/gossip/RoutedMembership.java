@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.envelope.RoutingAnnouncement;
 import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.routing.ProtocolHooks;
@@ -8,7 +9,14 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Gives routing access to the membership protocol. */
-record RoutedMembership(MemberTable table, Roster roster, LocalMeta meta, PushPuller pushPuller, DropCounters drops)
+record RoutedMembership(
+        MemberTable table,
+        Roster roster,
+        LocalMeta meta,
+        PushPuller pushPuller,
+        Gossiper gossiper,
+        Layer layer,
+        DropCounters drops)
         implements ProtocolHooks.Membership {
     @Override
     public boolean isKnown(String member) {
@@ -26,8 +34,14 @@ record RoutedMembership(MemberTable table, Roster roster, LocalMeta meta, PushPu
     }
 
     @Override
-    public void exchangeWith(InetSocketAddress address) {
-        pushPuller.joinDirectly(address, _ -> {});
+    public void exchangeWith(String peer) {
+        pushPuller.joinDirectly(NodeIds.linkPeer(NodeIds.of(peer)), exchange -> {
+            if (exchange.error() == null) {
+                // No packet flows until the other nodes know this one, so the regular rounds are not awaited.
+                gossiper.gossip();
+                layer.compareWith(peer);
+            }
+        });
     }
 
     @Override

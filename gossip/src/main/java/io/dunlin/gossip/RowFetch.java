@@ -54,6 +54,9 @@ final class RowFetch {
     /** The backoff period before retrying a fetch whose rows were rejected for exceeding the table limits. */
     private static final Duration REJECTION_BACKOFF = Duration.ofSeconds(30);
 
+    /** How long {@link #hurry} lasts. */
+    private static final Duration HURRY = Duration.ofSeconds(1);
+
     private final TablePeers peers;
     private final TableStore store;
     private final Listener listener;
@@ -63,6 +66,8 @@ final class RowFetch {
     private final Map<String, Long> suspendedUntil = new HashMap<>();
     private long lastRequest;
     private boolean scheduled;
+    private long hurryUntil;
+    private boolean isScheduledAtOnce;
 
     /** Receives the results of fetches. */
     interface Listener {
@@ -89,6 +94,12 @@ final class RowFetch {
         this.peers = peers;
         this.store = store;
         this.listener = listener;
+        this.hurryUntil = peers.nanoTime();
+    }
+
+    /** Fetches without any grace period for a short time, because a node that has just joined is waiting for rows. */
+    void hurry() {
+        hurryUntil = peers.nanoTime() + HURRY.toNanos();
     }
 
     /**
@@ -125,7 +136,22 @@ final class RowFetch {
             want.sources.add(source);
         }
         want.announced |= announced;
-        scheduleRequests(grace.toNanos());
+        if (now - hurryUntil < 0 && want.tries == 0) {
+            want.notBefore = now;
+            requestAtOnce();
+        } else {
+            scheduleRequests(grace.toNanos());
+        }
+    }
+
+    private void requestAtOnce() {
+        if (!isScheduledAtOnce) {
+            isScheduledAtOnce = true;
+            peers.schedule(0, () -> {
+                isScheduledAtOnce = false;
+                sendRequests();
+            });
+        }
     }
 
     /** Returns whether there is a large backlog of pending fetches. */

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage;
@@ -34,6 +35,9 @@ final class TableLayer implements Layer {
      * overrides them by rewriting its rows under a new generation number.
      */
     private static final Duration MIN_GENERATION_INTERVAL = Duration.ofSeconds(1);
+
+    /** The size up to which all members may compare their tables with a new member at once, without flooding it. */
+    private static final int SMALL_CLUSTER = 32;
 
     private final String localName;
     private final Clock clock;
@@ -273,9 +277,20 @@ final class TableLayer implements Layer {
     }
 
     @Override
+    public void compareWith(String member) {
+        running().fetch.hurry();
+        var _ = synchronize(member);
+    }
+
+    @Override
     public void joined(Member member) {
         store.joined(member.name());
         running().sync.compareSoon();
+        // An outbound-only node is often a program that a person has just started, and is waiting for.
+        if (NodeIds.isStandIn(member.address())
+                && running().membership.members().size() <= SMALL_CLUSTER) {
+            compareWith(member.name());
+        }
     }
 
     @Override

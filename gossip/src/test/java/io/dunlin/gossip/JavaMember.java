@@ -1,10 +1,13 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.links.LinkSettings;
+import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Dunlin member on a free port of 127.0.0.1 that records its listener events, such as "joined NAME" and "message
@@ -28,7 +31,14 @@ final class JavaMember implements AutoCloseable {
     /** Starts a member with {@link #profile}, unless {@code change} overrides it. */
     static JavaMember start(String name, UnaryOperator<GossipConfig> change) throws IOException {
         return new JavaMember(
-                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())));
+                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())), null);
+    }
+
+    /** Starts a member with routing, as an overlay node does. */
+    static JavaMember startRouted(String name, UnaryOperator<GossipConfig> change) throws IOException {
+        return new JavaMember(
+                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())),
+                RoutingOptions.withoutDataPath(LinkSettings.NONE));
     }
 
     static JavaMember start(String name, GoMember... seeds) throws IOException {
@@ -58,9 +68,9 @@ final class JavaMember implements AutoCloseable {
                 RETRANSMIT);
     }
 
-    private JavaMember(GossipConfig config) throws IOException {
+    private JavaMember(GossipConfig config, @Nullable RoutingOptions routing) throws IOException {
         this.events = new EventLog(config.name());
-        this.gossip = Gossip.start(config, new GossipListener() {
+        var listener = new GossipListener() {
             @Override
             public void joined(Member member) {
                 events.add("joined " + member.name());
@@ -85,7 +95,8 @@ final class JavaMember implements AutoCloseable {
             public void message(Bytes data) {
                 events.add("message " + data.text());
             }
-        });
+        };
+        this.gossip = routing == null ? Gossip.start(config, listener) : Gossip.startRouted(config, listener, routing);
     }
 
     Gossip gossip() {

@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param source the node ID of the member that made the envelope
  * @param number identifies duplicates, and matches a response to its request
- * @param attempt selects among alternative routes, so that a repeated call takes another one
+ * @param attempt how often a call has been sent before. A response has the value of its request
  * @param hopsLeft how many more members may forward the envelope
  */
 public record Envelope(
@@ -92,7 +92,7 @@ public record Envelope(
                 /* destination= */ source,
                 back,
                 number,
-                0,
+                attempt,
                 MAX_HOPS,
                 content);
     }

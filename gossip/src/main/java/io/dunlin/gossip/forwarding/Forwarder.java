@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Sends, forwards and delivers envelopes.
  * <ol>
  *   <li>{@link Routes} selects up to two neighbors. A packet goes to both, so the failure of a home node loses nothing,
- *       even before it is noticed. A call goes to one, and {@link RoutedCalls} repeats it through the other.
+ *       even before it is noticed. A call, which may be large, goes to both only when {@link RoutedCalls} repeats it.
  *   <li>An ordinary member forwards an envelope in the same way, if it is from one member to another.
  *   <li>The destination discards duplicates, and hands the payload to the protocol as if it had come directly.
  *   <li>A response starts toward the neighbor from which the request came.
@@ -32,10 +32,10 @@ final class Forwarder {
     private final Detours detours;
     private final Routes routes;
     private final RoutedCalls calls;
-    private final RecentMap<Identity, Boolean> seenPackets = new RecentMap<>(REMEMBERED);
+    private final RecentMap<Identity, Boolean> seenCopies = new RecentMap<>(REMEMBERED);
     private final RecentMap<Identity, Boolean> seenMessages = new RecentMap<>(REMEMBERED);
 
-    private record Identity(long source, int number) {}
+    private record Identity(long source, long destination, Envelope.Type type, int number, int attempt) {}
 
     Forwarder(ForwardingContext context, Receiver receiver) {
         this.directory = context.directory();
@@ -98,19 +98,20 @@ final class Forwarder {
         List<Hop> hops = routes.of(envelope, from);
         if (hops.isEmpty()) {
             drops.count(RoutingDrop.NO_ROUTE);
-        } else if (envelope.type() == Envelope.Type.PACKET) {
+        } else if (takesAllRoutes(envelope)) {
             hops.forEach(hop -> neighbors.send(hop, envelope));
         } else {
-            // The source and the next member choose (0, 0), (1, 1), (0, 1) and (1, 0) in the four attempts.
-            int attempt = envelope.attempt();
-            int choice = from == null ? attempt : attempt + attempt / 2;
-            neighbors.send(hops.get(choice % hops.size()), envelope);
+            neighbors.send(hops.getFirst(), envelope);
         }
         return !hops.isEmpty();
     }
 
+    private static boolean takesAllRoutes(Envelope envelope) {
+        return envelope.type() == Envelope.Type.PACKET || envelope.attempt() > 0;
+    }
+
     void receive(Envelope envelope, Hop from) {
-        if (envelope.type() == Envelope.Type.PACKET && !isNew(seenPackets, envelope)) {
+        if (takesAllRoutes(envelope) && !isNew(seenCopies, envelope, envelope.attempt())) {
             return;
         }
         if (envelope.destination() == directory.localId()) {
@@ -125,8 +126,10 @@ final class Forwarder {
         }
     }
 
-    private static boolean isNew(RecentMap<Identity, Boolean> seen, Envelope envelope) {
-        return seen.put(new Identity(envelope.source(), envelope.number()), true);
+    private static boolean isNew(RecentMap<Identity, Boolean> seen, Envelope envelope, int attempt) {
+        return seen.put(
+                new Identity(envelope.source(), envelope.destination(), envelope.type(), envelope.number(), attempt),
+                true);
     }
 
     /** Members that were declared dead count until they are purged, because they need gossip to refute that. */
@@ -159,7 +162,7 @@ final class Forwarder {
             }
             case MESSAGE -> {
                 neighbors.send(from, envelope.response(Envelope.Type.REPLY, Bytes.EMPTY));
-                if (isNew(seenMessages, envelope)) {
+                if (isNew(seenMessages, envelope, 0)) {
                     var _ = receiver.call(sourceAddress(envelope, from), payload);
                 }
             }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /**
  * The calls that travel in envelopes and await their response. The members in the middle keep no state, and report no
- * failure. Instead, an unanswered request is repeated until it has tried each combination of the two ends' home nodes.
+ * failure. Instead, an unanswered request is repeated a few times, on all routes.
  */
 final class RoutedCalls {
     private static final int MAX_PENDING = 128;

@@ -101,12 +101,8 @@ final class Admission {
 
     /** Implements {@link ProtocolHooks#beforeJoin}. */
     void admit(InetSocketAddress seed, Consumer<InetSocketAddress> proceed, Consumer<String> fail) {
-        if (NodeIds.isLinkPeer(seed)) {
-            proceed.accept(seed);
-            return;
-        }
         if (NodeIds.isStandIn(seed)) {
-            fail.accept("an outbound-only member cannot be dialed");
+            proceed.accept(seed); // An outbound-only member that has failed may be back at its home nodes.
             return;
         }
         hasSeeds = true;
@@ -249,7 +245,7 @@ final class Admission {
         if (directory.isOutboundOnly()) {
             homes.offer(link);
         } else if (waiting.isEmpty()) {
-            membership.exchangeWith(NodeIds.linkPeer(link.id()));
+            membership.exchangeWith(link.link().peer());
         }
         release(directory.isOutboundOnly() || checker.origin() != Origin.SEED ? link : null);
     }

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the dial-back check for other members. A request causes at most one token for each port, and all tokens together
- * are smaller than the request with its framing, so the check cannot amplify traffic.
+ * Runs the dial-back check for other members. A request causes at most one token of 16 bytes for each port. In a cluster
+ * without a key anyone can send such requests, just as anyone can request an indirect ping to any address.
  */
 final class DialBackResponder {
     /** Connections to a node behind NAT last until they time out, so they get only a part of the transport's calls. */

@@ -111,7 +111,14 @@ final class HomeNodes {
         }
         LOG.debug("gossip {}: {} is a home node", context.name(), link.link().peer());
         announce.run();
-        membership.exchangeWith(NodeIds.linkPeer(link.id()));
+        membership.exchangeWith(link.link().peer());
+        if (before.isEmpty() && !former.isEmpty()) {
+            // The members that were cut off together have declared each other dead. Each refutes that only once the
+            // home node knows it and hears the claim, so the claim is repeated when all have had time to return.
+            clock.schedule(
+                    2 * MAX_URGENT_BACKOFF_NANOS,
+                    () -> membership.exchangeWith(link.link().peer()));
+        }
     }
 
     private boolean isHome(long id) {

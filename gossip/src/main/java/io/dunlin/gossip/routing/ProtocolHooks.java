@@ -40,7 +40,7 @@ public interface ProtocolHooks {
         /** Replaces the local member's address. */
         void moveTo(InetSocketAddress address);
 
-        /** Starts a push/pull exchange, without calling {@link #beforeJoin}. */
-        void exchangeWith(InetSocketAddress address);
+        /** Exchanges members and tables with the peer of a link that this member has dialed. */
+        void exchangeWith(String peer);
     }
 }

@@ -109,6 +109,20 @@ final class ReachabilityChecks {
         }
     }
 
+    /** Keeps an outbound-only member's list of members without support current, since nothing stops them from joining. */
+    void updateMembersWithoutSupport() {
+        if (current.state() == State.OUTBOUND_ONLY) {
+            set(new Reachability(
+                    current.state(),
+                    current.observed(),
+                    current.gossipTcp(),
+                    current.gossipUdp(),
+                    current.dataPath(),
+                    current.reason(),
+                    withoutSupport(List.of())));
+        }
+    }
+
     /** Checks again, on a link of its own. {@code done} runs after the result, if there is one, has been published. */
     void recheck(Runnable done) {
         awaitingRecheck.add(done);

@@ -106,6 +106,7 @@ final class RunningRouter {
 
     void membersChanged() {
         admission.membersChanged();
+        checks.updateMembersWithoutSupport();
         homes.maintain();
     }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.gossip.envelope;
+
+import org.jspecify.annotations.NullMarked;
