@@ -3,11 +3,15 @@ package io.dunlin.node.traversal;
 import io.dunlin.node.routes.NextHop;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The addresses at which peers may reach this node: those of its sockets, and those that reachable members observe. */
 final class OwnCandidates {
     /** The number of unsuccessful rounds with every home node after which UDP counts as blocked. */
     private static final int ROUNDS_UNTIL_BLOCKED = 2;
+
+    /** The time for which an observed mapping is trusted not to have expired. */
+    private static final long CONFIRMED_FOR = 2000;
 
     private final Members members;
 
@@ -18,8 +22,15 @@ final class OwnCandidates {
     /** One address for each member that reports one, those of the home nodes first. */
     private List<NextHop.Udp> observations = List.of();
 
+    /** The member that reported the first observation. */
+    private @Nullable Pair mainObserver;
+
     OwnCandidates(Members members) {
         this.members = members;
+    }
+
+    List<NextHop.Udp> mapped() {
+        return mapped;
     }
 
     Frame.Offer offer(HolePunch punch) {
@@ -37,6 +48,7 @@ final class OwnCandidates {
             return false;
         }
         isStale = false;
+        mainObserver = null;
         var seen = new ArrayList<NextHop.Udp>();
         members.homes(members.self.homes()).forEach(home -> addObservation(seen, home));
         for (Pair pair : members.byName.values()) {
@@ -63,10 +75,21 @@ final class OwnCandidates {
         return hasChanged;
     }
 
-    private static void addObservation(List<NextHop.Udp> seen, Pair observer) {
+    private void addObservation(List<NextHop.Udp> seen, Pair observer) {
         if (observer.current != null && observer.current.observed != null) {
+            mainObserver = seen.isEmpty() ? observer : mainObserver;
             seen.add(observer.current.observed);
         }
+    }
+
+    /** Returns whether the mapped address was observed just now, and has it observed again if it was not. */
+    boolean confirm(long now) {
+        Pair observer = mainObserver;
+        if (observer == null || observer.current == null || now - observer.current.lastAnswer < CONFIRMED_FOR) {
+            return true;
+        }
+        observer.need(now + CONFIRMED_FOR, now);
+        return false;
     }
 
     /** Returns whether this node knows how it appears to others in the IP version of the given address. */

@@ -2,6 +2,7 @@ package io.dunlin.node.traversal;
 
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.routes.PeerRoute;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class Pair {
     final long id;
     final FrameCipher.Session session;
     final Alarm alarm = new Alarm();
-    final HolePunch punch = new HolePunch();
+    final HolePunch punch;
 
     /** Limits the pings to addresses that have not answered, which a lying peer can choose freely. */
     final TokenBucket unverifiedPings = new TokenBucket(3, 150);
@@ -85,8 +86,9 @@ final class Pair {
     long nextLinkRequest;
     long nextBlockedSearch;
 
-    Pair(long id, Peer peer, FrameCipher.Session session) {
-        this.id = id;
+    Pair(long self, Peer peer, FrameCipher.Session session) {
+        this.id = StandInAddress.of(peer.name()).low();
+        this.punch = new HolePunch(self < id);
         this.peer = peer;
         this.session = session;
     }

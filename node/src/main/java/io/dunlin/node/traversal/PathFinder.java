@@ -110,7 +110,7 @@ public final class PathFinder {
         this.candidates = new OwnCandidates(members);
         this.pinger = new Pinger(members, candidates, cipher, random, output);
         this.selector = new PathSelector(members, name);
-        this.scheduler = new ProbeScheduler(members, selector, pinger, output);
+        this.scheduler = new ProbeScheduler(members, candidates, selector, pinger, output);
         this.requests = new PingRequests(members, this::path);
         this.handler = new FrameHandler(members, cipher, candidates, pinger, scheduler, requests);
     }
@@ -169,7 +169,7 @@ public final class PathFinder {
         }
         members.byName.remove(peer.name());
         keys.agree(peer.name(), peer.publicKey()).ifPresent(shared -> {
-            var added = new Pair(StandInAddress.of(peer.name()).low(), peer, cipher.newSession(shared));
+            var added = new Pair(members.id, peer, cipher.newSession(shared));
             added.isBlocked = blocked.contains(peer.name());
             added.isDirect = members.canBeDirect(peer);
             members.byName.put(peer.name(), added);

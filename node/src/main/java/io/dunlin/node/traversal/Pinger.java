@@ -62,10 +62,6 @@ final class Pinger {
         return !own.contains(target) && members.self.canSendTo(target) && output.mayProbe(target.address());
     }
 
-    boolean canPunch(NextHop.Udp mapped) {
-        return candidates.isObservedLike(mapped) && mayProbe(mapped);
-    }
-
     /** Sends the regular ping on a selected path. Returns false if it has to wait for the node's rate limit. */
     boolean heartbeat(Pair pair, PathState state, long now) {
         return ping(pair, state, heartbeats, now);

@@ -49,6 +49,7 @@ final class ProbeScheduler {
     private static final long BLOCKED_INTERVAL = 60_000;
 
     private final Members members;
+    private final OwnCandidates candidates;
     private final PathSelector selector;
     private final Pinger pinger;
     private final PathFinder.Output output;
@@ -56,8 +57,10 @@ final class ProbeScheduler {
 
     private long heartbeat = HEARTBEAT;
 
-    ProbeScheduler(Members members, PathSelector selector, Pinger pinger, PathFinder.Output output) {
+    ProbeScheduler(
+            Members members, OwnCandidates candidates, PathSelector selector, Pinger pinger, PathFinder.Output output) {
         this.members = members;
+        this.candidates = candidates;
         this.selector = selector;
         this.pinger = pinger;
         this.output = output;
@@ -96,7 +99,7 @@ final class ProbeScheduler {
         boolean isNeeded = !pair.alarm.reached(pair.neededUntil, now);
         setAwake(pair, isInUse || isNeeded, now);
         if (pair.isAwake || members.isHome(pair)) {
-            pair.punch.run(pair, members, pinger, now);
+            pair.punch.run(pair, members.self, candidates, pinger, now);
         }
         if (isInUse) {
             survey(pair, now);

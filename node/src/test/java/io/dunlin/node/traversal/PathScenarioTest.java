@@ -134,17 +134,38 @@ class PathScenarioTest {
     }
 
     @Test
-    void adjacentCarelessRoutersLeaveThePairOnItsRelay() {
+    void anExpiredMappingIsNotOfferedForPunching() {
+        withSeeds(net -> {
+            net.delay = 5;
+            var sites = Sites.of(net, CARELESS_LINUX);
+            net.pass(8000);
+            sites.natB.reset();
+            // The home node whose observation counts answers late, so punching would finish with the old port.
+            sites.m0.stall(600);
+            sites.talk(net, Kind.PUNCHED);
+
+            assertThat(sites.natA.stolenPorts).isZero();
+        });
+    }
+
+    @Test
+    void adjacentCarelessRoutersArePunchedOnceTheTakenPortIsFree() {
         withSeeds(net -> {
             net.routers = 0;
             net.delay = 1;
             var sites = Sites.of(net, CARELESS_LINUX);
-            net.pass(1000);
+            net.pass(net.random.nextInt(2) * 5000L);
             var talk = new Conversation(net, sites.a, sites.b);
 
             assertThat(talk.longestPauseIn(5000)).isLessThan(500);
             talk.assertBothUse(Kind.RELAYED);
             assertThat(sites.natB.stolenPorts + sites.natA.stolenPorts).isPositive();
+            assertThat(talk.longestPauseIn(32_000)).isLessThan(500);
+            talk.assertBothUse(Kind.PUNCHED);
+
+            (net.random.nextBoolean() ? sites.natA : sites.natB).reset();
+            assertThat(talk.longestPauseIn(40_000)).isLessThanOrEqualTo(2000);
+            talk.assertBothUse(Kind.PUNCHED);
         });
     }
 

@@ -143,9 +143,9 @@ final class SimulatedInternet {
             }
         } else if (nat.hosts.containsKey(target.address()) || nat.innerNats.containsKey(target.address())) {
             after(1, () -> descend(sender, nat, source, target, ttl, packet));
-        } else if (ttl > 1
-                && !nat.blocksUdp
-                && (nat.hairpins || !target.address().equals(nat.address))) {
+        } else if (ttl == 1) {
+            nat.expireHere(source, target, now());
+        } else if (!nat.blocksUdp && (nat.hairpins || !target.address().equals(nat.address))) {
             ascend(sender, nat.outer, nat.leave(source, target, now()), target, ttl - 1, packet);
         }
     }

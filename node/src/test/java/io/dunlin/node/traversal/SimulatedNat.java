@@ -78,6 +78,16 @@ final class SimulatedNat {
         return new Udp(address, flow.port);
     }
 
+    /** Handles an outgoing packet whose TTL ends here. Linux looks up its flow first, but does not keep a new one. */
+    void expireHere(Udp inside, Udp remote, long now) {
+        expire(now);
+        for (Flow flow : flows) {
+            if (type == Type.CARELESS_LINUX && inside.equals(flow.inside) && remote.equals(flow.remote)) {
+                flow.used = now;
+            }
+        }
+    }
+
     private int choosePort(Udp inside, Udp remote) {
         int port = ports.computeIfAbsent(inside, _ -> freePort());
         if (flows.stream().anyMatch(flow -> flow.inside == null && flow.port == port && flow.remote.equals(remote))) {
