@@ -38,14 +38,16 @@ public final class RpcClient implements Closeable {
     /**
      * A pooled connection.
      *
+     * @param context the context that the connection was opened with, and thus the certificate that it presented
      * @param since when the connection was last used, in nanoseconds on the monotonic clock
      */
-    private record Idle(Link link, long since) {}
+    private record Idle(Link link, SSLContext context, long since) {}
 
     /**
      * Creates the client, which connects on its first call.
      *
-     * @param tls supplies the context for each new connection, because certificates are renewed
+     * @param tls supplies the context for each new connection, because certificates are renewed. It must return the
+     *     same object until the credentials change.
      * @param nanoClock a monotonic clock, in nanoseconds
      */
     public RpcClient(Supplier<SSLContext> tls, LongSupplier nanoClock) {
@@ -67,22 +69,37 @@ public final class RpcClient implements Closeable {
      */
     public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
         Queue<Idle> pool = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>());
-        Link link = link(to, pool);
+        Idle taken = take(to, pool);
         try {
-            ByteReader response = link.call(request, timeout);
-            pool.add(new Idle(link, nanoClock.getAsLong()));
+            ByteReader response = taken.link.call(request, timeout);
+            release(taken, pool);
             return response;
         } catch (RejectedException e) {
-            pool.add(new Idle(link, nanoClock.getAsLong()));
-            throw e;
-        } catch (IOException e) {
-            close(link);
-            // Close the other pooled connections to this manager too. Whatever broke this connection, such as the
-            // completion of a root CA rotation, has most likely broken them as well.
-            for (Idle other = pool.poll(); other != null; other = pool.poll()) {
-                close(other.link);
+            if (taken.context.equals(tls.get())) {
+                release(taken, pool);
+                throw e;
             }
+            // The certificate has been replaced since the connection was opened. After a root CA rotation, the peer
+            // would reject every call on this connection. A rejected request has no effect, so it can be repeated.
+            closeAll(taken, pool);
+            return call(to, request, timeout);
+        } catch (IOException e) {
+            closeAll(taken, pool);
             throw e;
+        }
+    }
+
+    private void release(Idle taken, Queue<Idle> pool) {
+        pool.add(new Idle(taken.link, taken.context, nanoClock.getAsLong()));
+    }
+
+    /**
+     * Closes a connection and the pooled connections to the same manager. Whatever broke the one, such as the
+     * completion of a root CA rotation, has most likely broken the others as well.
+     */
+    private void closeAll(Idle taken, Queue<Idle> pool) throws IOException {
+        for (Idle each = taken; each != null; each = pool.poll()) {
+            close(each.link);
         }
     }
 
@@ -91,18 +108,19 @@ public final class RpcClient implements Closeable {
         return call(to, PING, CONNECT_TIMEOUT);
     }
 
-    private Link link(InetSocketAddress to, Queue<Idle> pool) throws IOException {
+    private Idle take(InetSocketAddress to, Queue<Idle> pool) throws IOException {
         for (Idle each = pool.poll(); each != null; each = pool.poll()) {
             if (nanoClock.getAsLong() - each.since < MAX_IDLE_WITHOUT_PING.toNanos() || isAlive(each.link)) {
-                return each.link;
+                return each;
             }
         }
-        Link link = connector.connect(to, tls.get(), CONNECT_TIMEOUT);
+        SSLContext context = tls.get();
+        Link link = connector.connect(to, context, CONNECT_TIMEOUT);
         open.add(link);
         if (isClosed) {
             close(link);
         }
-        return link;
+        return new Idle(link, context, nanoClock.getAsLong());
     }
 
     private boolean isAlive(Link link) throws IOException {

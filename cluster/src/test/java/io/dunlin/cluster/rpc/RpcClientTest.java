@@ -1,0 +1,79 @@
+package io.dunlin.cluster.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.Keys;
+import io.dunlin.cluster.identity.RootCa;
+import io.dunlin.cluster.identity.Subject;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+
+class RpcClientTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final byte[] REQUEST = {0};
+
+    private final SecureRandom random = new SecureRandom();
+
+    @Test
+    void aRejectedConnectionIsReplacedOnceTheCertificateHasChanged() throws Exception {
+        RootCa oldRoot = RootCa.create("swarm", Instant.now(), random);
+        RootCa newRoot = RootCa.create("swarm", Instant.now(), random);
+        List<String> trusted = List.of(oldRoot.certificatePem(), newRoot.certificatePem());
+        SSLContext renewed = issue(newRoot, trusted);
+        var own = new AtomicReference<>(issue(oldRoot, trusted));
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (RpcServer server = RpcServer.open(anyPort, () -> renewed, () -> new RootChecker(newRoot));
+                var client = new RpcClient(own::get, () -> 0)) {
+            assertThatThrownBy(() -> client.call(server.address(), REQUEST, TIMEOUT))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessage("retired root CA");
+            own.set(renewed);
+            assertThat(client.call(server.address(), REQUEST, TIMEOUT).string()).isEqualTo("served");
+        }
+    }
+
+    private SSLContext issue(RootCa root, List<String> trusted) throws IOException, GeneralSecurityException {
+        KeyPair keys = Keys.generate(random);
+        X509Certificate certificate = root.sign(
+                Keys.signingRequest(keys),
+                new Subject("swarm", "node", Role.MANAGER),
+                Instant.now(),
+                RootCa.DEFAULT_NODE_VALIDITY,
+                random);
+        return Tls.of(Credentials.of(keys, certificate.getEncoded(), trusted), Clock.systemUTC());
+    }
+
+    /** Serves only the callers whose certificate was issued by one root CA. */
+    private record RootChecker(RootCa root) implements RpcServer.Handler {
+        @Override
+        public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
+            return Optional.empty();
+        }
+
+        @Override
+        public byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException {
+            if (presented.filter(root::hasSigned).isEmpty()) {
+                throw new RejectedException("retired root CA");
+            }
+            return new ByteWriter().string("served").toBytes();
+        }
+    }
+}
