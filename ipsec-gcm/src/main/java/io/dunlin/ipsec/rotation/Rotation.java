@@ -304,6 +304,10 @@ public final class Rotation implements AutoCloseable {
         return ring;
     }
 
+    PairKeys pairKeys() {
+        return pairKeys;
+    }
+
     public AssociationTable table() {
         return table;
     }

@@ -123,7 +123,7 @@ class OldCapturesTest {
         }
     }
 
-    /** Documents a limit: the key is cluster-wide, so it decrypts the traffic of all nodes since it was generated. */
+    /** Documents a limit of nodes without key exchanges: the cluster key decrypts all traffic since it was generated. */
     @Test
     void theKeyInUseOpensAllThatWasRecordedSinceItWasMade() {
         List<byte[]> recent = capture();

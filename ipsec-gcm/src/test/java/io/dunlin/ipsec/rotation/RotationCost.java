@@ -6,8 +6,10 @@ import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +33,29 @@ final class RotationCost {
     /** The cost for one node. */
     record NodeCost(long sent, long bytes, int maxQueued, long workNanos, long switchedNanos, int published) {}
 
+    /** Creates a cluster of nodes without key exchanges. */
     RotationCost(long seed, int size) {
+        this(seed, size, _ -> null, OptionalInt.empty());
+    }
+
+    /**
+     * Creates a cluster.
+     *
+     * @param versions returns a node's authenticator, or null for a node without key exchanges
+     * @param hub if present, the only node that the others know. It has the cost of any node in a full cluster, but the
+     *     simulation runs n key exchanges instead of n²/2. Its peers answer sooner, which makes its queue longer
+     */
+    RotationCost(long seed, int size, Function<String, @Nullable PeerAuthenticator> versions, OptionalInt hub) {
         random = new SplittableRandom(seed);
         var members = new ArrayList<Member>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Node(i));
-            members.add(new Member(nodes.get(i).name, i));
+            nodes.add(new Node(i, versions));
+            members.add(new Member(nodes.get(i).name, hub.equals(OptionalInt.of(i)) ? -1 : i));
         }
-        for (Node node : nodes) {
+        for (int i = 0; i < size; i++) {
+            Node node = nodes.get(i);
             time.at(random.nextLong(TICK), node::tick);
-            node.rotation.members(members);
+            node.rotation.members(hub.orElse(i) == i ? members : List.of(members.get(i), members.get(hub.getAsInt())));
         }
     }
 
@@ -54,7 +69,7 @@ final class RotationCost {
         }
     }
 
-    /** Runs one rotation until the old key is retired everywhere, and returns the cost per node, the leader's first. */
+    /** Runs one rotation until the old key is retired everywhere, and returns the cost per node, in order. */
     List<NodeCost> rotate() {
         nodes.forEach(Node::beginCount);
         long start = time.now();
@@ -89,16 +104,16 @@ final class RotationCost {
         private int published;
         private @Nullable KeyId before;
 
-        Node(int index) {
+        Node(int index, Function<String, @Nullable PeerAuthenticator> versions) {
             name = "node-" + index;
-            rotation = new Rotation(
+            rotation = TestRotations.create(
                     name,
                     BootId.random(random),
                     KeyRing.EMPTY,
                     RotationConfig.DEFAULT,
-                    LeaderRule.LONGEST_LIVED,
                     random.split(),
-                    this);
+                    this,
+                    versions.apply(name));
         }
 
         boolean isSettledAt(long epoch) {

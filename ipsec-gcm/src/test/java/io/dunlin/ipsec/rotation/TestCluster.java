@@ -14,6 +14,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** An in-memory cluster for tests. Messages arrive immediately, and time advances in steps of one second. */
 final class TestCluster {
@@ -30,6 +33,15 @@ final class TestCluster {
     long wallMillis = START;
     private long nowNanos;
     private long packets;
+
+    /** Returns the authenticator of a node that starts, or null if it runs a version without key exchanges. */
+    Function<String, @Nullable PeerAuthenticator> versions = _ -> null;
+
+    /** Sees every message, and decides whether it is delivered. */
+    Predicate<Message> tap = _ -> true;
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Message(String from, String to, byte[] bytes) {}
 
     TestCluster with(RotationConfig other) {
         config = other;
@@ -56,8 +68,8 @@ final class TestCluster {
             this.boot = boot;
             this.seed = seed;
             this.since = since;
-            this.rotation = new Rotation(
-                    name, boot, read(disk), config, LeaderRule.LONGEST_LIVED, new SplittableRandom(seed), this);
+            this.rotation = TestRotations.create(
+                    name, boot, read(disk), config, new SplittableRandom(seed), this, versions.apply(name));
         }
 
         /** Applies an event and records it, so that the node's history can be replayed. */
@@ -77,19 +89,9 @@ final class TestCluster {
 
         @Override
         public void send(String to, byte[] message) {
-            if (isMute) {
-                return;
+            if (!isMute && tap.test(new Message(name, to, message))) {
+                inject(name, to, message);
             }
-            messages.add(() -> {
-                TestNode receiver = nodes.get(to);
-                if (receiver != null && !receiver.isPaused && reach(name, to)) {
-                    long at = nowNanos;
-                    receiver.applyEvent(rotation -> {
-                        rotation.receive(name, message, at);
-                        rotation.settle(at);
-                    });
-                }
-            });
         }
 
         @Override
@@ -110,6 +112,20 @@ final class TestCluster {
             KeyId current = ring().current();
             return current == null ? 0 : current.epoch();
         }
+    }
+
+    /** Queues a message, whoever has sent it. */
+    void inject(String from, String to, byte[] message) {
+        messages.add(() -> {
+            TestNode receiver = nodes.get(to);
+            if (receiver != null && !receiver.isPaused && reach(from, to)) {
+                long at = nowNanos;
+                receiver.applyEvent(rotation -> {
+                    rotation.receive(from, message, at);
+                    rotation.settle(at);
+                });
+            }
+        });
     }
 
     private static KeyRing read(byte[] disk) {

@@ -7,7 +7,9 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.SecurityAssociations.Inbound;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.PeerIdentity;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -230,6 +232,50 @@ class ClusterKeysTest {
             assertThat(each.sendsTo()).as(each.name).hasSize(2);
             assertThat(each.keys.missing()).as(each.name).isEmpty();
         }
+    }
+
+    @Test
+    void theFirstKeysNeedOnlyTheNewsOfEachOtherAndNoTimer() throws IOException {
+        for (String name : List.of("a", "b")) {
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
+            node(name).knowsAllNodes = true;
+        }
+        nodes.values().forEach(each -> each.keys.onNodesChanged());
+        while (!messages.isEmpty()) {
+            messages.remove().run();
+        }
+        assertThat(node("a").keys.protection()).isEqualTo(Map.of("b", KeyProtection.PAIRWISE));
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+    }
+
+    @Test
+    void reportsPeersThatCannotBeAuthenticated() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        authenticator = new PeerAuthenticator() {
+            @Override
+            public PeerIdentity identity(String peer) {
+                return new PeerIdentity(peer, true);
+            }
+
+            @Override
+            public long revision() {
+                return 0;
+            }
+
+            @Override
+            public byte[] sign(byte[] transcript) {
+                return transcript;
+            }
+
+            @Override
+            public boolean verify(String signer, byte[] transcript, byte[] proof) {
+                return false;
+            }
+        };
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        pass(A_MINUTE);
+        assertThat(node("b").sendsTo()).isEmpty();
+        assertThat(node("b").keys.missing()).contains("key agreement with a (not authenticated)");
     }
 
     @Test

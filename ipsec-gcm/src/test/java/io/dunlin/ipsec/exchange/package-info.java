@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.ipsec.exchange;
+
+import org.jspecify.annotations.NullMarked;

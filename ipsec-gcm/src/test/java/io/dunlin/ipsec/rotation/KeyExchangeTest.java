@@ -1,0 +1,289 @@
+package io.dunlin.ipsec.rotation;
+
+import static io.dunlin.ipsec.rotation.KeyProtection.PAIRWISE;
+import static io.dunlin.ipsec.rotation.KeyProtection.SHARED;
+import static io.dunlin.ipsec.rotation.KeyProtection.SIGNED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.ipsec.exchange.Fragments;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what the key exchange between nodes a and b protects against a third member, the relay. */
+class KeyExchangeTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Duration SECONDS = Duration.ofSeconds(3);
+
+    private final TestCluster cluster = new TestCluster();
+    private final TestAuthority authority = new TestAuthority();
+    private final Eavesdropper eavesdropper = new Eavesdropper();
+
+    @BeforeEach
+    void admitAll() {
+        List.of("a", "b", "relay").forEach(name -> authority.admit(name, true));
+        cluster.versions = authority::of;
+        cluster.tap = eavesdropper::read;
+    }
+
+    @AfterEach
+    void close() {
+        assertThat(cluster.oracle.repetitions()).isZero();
+        List.copyOf(cluster.nodes.keySet()).forEach(cluster::stop);
+        eavesdropper.close();
+    }
+
+    private void start() {
+        cluster.start("relay");
+        cluster.wallMillis++;
+        cluster.start("a");
+        cluster.start("b");
+        cluster.advance(MINUTE);
+    }
+
+    private void rotate() {
+        long epoch = cluster.node("relay").epoch();
+        cluster.node("relay").rotation.rotate();
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("a").epoch()).isEqualTo(epoch + 1);
+        assertThat(cluster.node("a").ring().hasSingleKey()).isTrue();
+    }
+
+    private Map<String, KeyProtection> protectionAt(String node) {
+        return cluster.node(node).rotation.protection();
+    }
+
+    private PairKeys pairKeysAt(String node) {
+        return cluster.node(node).rotation.pairKeys();
+    }
+
+    private RingKey pairKey(String node, String peer) {
+        Incarnation plain = cluster.node(peer).incarnation();
+        RingKey key = cluster.node(node).ring().keys().getLast();
+        return Objects.requireNonNull(
+                pairKeysAt(node).keyFor(key, new Incarnation(peer, plain.boot().withKeyExchange())));
+    }
+
+    /** Returns a packet in each direction between a and b, after checking that the receiver accepts it. */
+    private List<byte[]> capture() {
+        byte[] there = cluster.node("a").traffic.seal("b", 1).orElseThrow();
+        byte[] back = cluster.node("b").traffic.seal("a", 2).orElseThrow();
+        assertThat(cluster.node("b").traffic.open(there)).contains(1L);
+        assertThat(cluster.node("a").traffic.open(back)).contains(2L);
+        return List.of(there, back);
+    }
+
+    /** The row in which b is old is the positive control: the same procedure decrypts everything. */
+    @ParameterizedTest
+    @CsvSource({"SIGNED, 0", "PAIRWISE, 0", "SHARED, 6"})
+    void allMessagesAndTheRelaysOwnKeysDecryptOnlyWithoutTheExchange(KeyProtection protection, int readable) {
+        authority.setPublished(protection == SIGNED);
+        cluster.versions = name -> protection == SHARED && name.equals("b") ? null : authority.of(name);
+        start();
+        var packets = new ArrayList<byte[]>();
+        for (int i = 0; i < 3; i++) {
+            assertThat(protectionAt("a")).containsEntry("b", protection);
+            packets.addAll(capture());
+            cluster.node("relay").ring().keys().forEach(eavesdropper::steal);
+            eavesdropper.steal(pairKey("relay", "a"));
+            if (protection != SHARED) {
+                eavesdropper.steal(pairKey("relay", "b"));
+            }
+            rotate();
+        }
+        assertThat(eavesdropper.readable(packets)).isEqualTo(readable);
+    }
+
+    @Test
+    void eachRotationHasAFreshExchangeAndWipesThePreviousPairKey() {
+        start();
+        RingKey first = pairKey("a", "b");
+        RingKey firstAtB = pairKey("b", "a");
+        eavesdropper.steal(first);
+        List<byte[]> before = capture();
+        rotate();
+
+        assertThat(eavesdropper.readable(before)).isEqualTo(2);
+        assertThat(eavesdropper.readable(capture())).isZero();
+        assertThatThrownBy(first::copy).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(firstAtB::copy).isInstanceOf(IllegalStateException.class);
+        assertThat(eavesdropper.exchanges)
+                .as("two messages for each of three pairs and two keys")
+                .extracting(message -> HexFormat.of().formatHex(message.share()))
+                .hasSize(12)
+                .doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b, false", "b, a, false", "a, b, true", "b, a, true"})
+    void aMemberOfASwarmCanNeitherInsertItselfNorClaimThatAPeerIsOld(String claimed, String victim, boolean asOld) {
+        start();
+        try (var impostor = new Impostor(cluster, claimed, victim, asOld ? null : authority.of("relay"))) {
+            cluster.restart(victim);
+            cluster.advance(MINUTE);
+            assertThat(impostor.hasClusterKey()).isTrue();
+            assertThat(impostor.reads()).isFalse();
+            assertThat(impostor.forges()).isFalse();
+            assertThat(protectionAt(victim)).containsOnlyKeys("relay");
+            assertThat(cluster.node(victim).rotation.unauthenticated()).containsExactly(claimed);
+        }
+        cluster.advance(MINUTE);
+        capture();
+        assertThat(cluster.node(victim).rotation.unauthenticated()).isEmpty();
+    }
+
+    /** Documents the limit without certificates, and shows that the impostor of the previous test can succeed. */
+    @ParameterizedTest
+    @CsvSource({"a, b, false", "b, a, false", "a, b, true"})
+    void anImpostorSucceedsUntilSignaturesAreRequired(String claimed, String victim, boolean asOld) {
+        authority.setPublished(false);
+        start();
+        try (var impostor = new Impostor(cluster, claimed, victim, asOld ? null : authority.of("relay"))) {
+            cluster.restart(victim);
+            cluster.advance(MINUTE);
+            assertThat(impostor.reads()).isTrue();
+            assertThat(impostor.forges()).isTrue();
+            assertThat(protectionAt(victim)).containsEntry(claimed, asOld ? SHARED : PAIRWISE);
+
+            authority.setPublished(true);
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(impostor.reads()).isFalse();
+            assertThat(impostor.forges()).isFalse();
+        }
+    }
+
+    @Test
+    void genuineKeysStayInUseWhenSignaturesBecomeRequired() {
+        authority.setPublished(false);
+        start();
+        AssociationTable before = cluster.node("a").rotation.table();
+        authority.setPublished(true);
+        cluster.advance(SECONDS);
+        assertThat(protectionAt("a")).isEqualTo(Map.of("b", SIGNED, "relay", SIGNED));
+        assertThat(cluster.node("a").rotation.table()).isSameAs(before);
+    }
+
+    @Test
+    void aNodeLosesItsAssociationsWhenAnotherTakesItsName() {
+        start();
+        authority.set("b", new PeerIdentity("the successor", true));
+        cluster.advance(SECONDS);
+        assertThat(cluster.packet("a", "b")).isEmpty();
+        assertThat(cluster.packet("b", "a")).isEmpty();
+    }
+
+    @Test
+    void aDowngradedNodeGetsOnlyTheOldMessagesOnceTheManagersKnowOfIt() {
+        start();
+        cluster.versions = _ -> null;
+        cluster.restart("b");
+        cluster.advance(SECONDS);
+        assertThat(cluster.packet("a", "b")).isEmpty();
+
+        authority.admit("b", false);
+        cluster.advance(SECONDS);
+        rotate();
+        capture();
+        assertThat(protectionAt("a")).isEqualTo(Map.of("b", SHARED, "relay", SIGNED));
+        assertThat(cluster.node("b").rotation.malformed()).isZero();
+    }
+
+    @Test
+    void aRequestWaitsForTheIdentityOfItsSender() {
+        authority.set("a", PeerIdentity.UNKNOWN);
+        start();
+        assertThat(cluster.packet("a", "b")).isEmpty();
+        cluster.tap = message -> !(message.from().equals("a") && Fragments.isFragment(message.bytes()));
+        authority.admit("a", true);
+        cluster.advance(Duration.ofSeconds(1));
+        capture();
+    }
+
+    @Test
+    void aJoiningNodeHasItsKeysAfterOneTickOfItsOwn() {
+        start();
+        cluster.stop("b");
+        cluster.start("b").rotation.tick(cluster.nowNanos(), cluster.wallMillis);
+        cluster.deliver();
+        capture();
+    }
+
+    @Test
+    void aNodeRestoredFromBeforeItsExchangeRecovers() {
+        start();
+        int moment = cluster.node("a").moment();
+        rotate();
+        cluster.restoreSnapshot("a", moment);
+        cluster.advance(MINUTE);
+        Rotation restored = cluster.node("a").rotation;
+        assertThat(restored.isSetBack()).isTrue();
+        restored.beginAnew(new BootId(1, 2), cluster.nowNanos());
+        cluster.advance(MINUTE);
+        capture();
+        assertThat(protectionAt("b")).containsEntry("a", SIGNED);
+    }
+
+    @Test
+    void messagesFitInAGossipPacketWithTheLongestNames() {
+        List<String> names = List.of("x".repeat(255), "y".repeat(255));
+        var lengths = new ArrayList<Integer>();
+        cluster.tap = message -> lengths.add(message.bytes().length + 2 * 255);
+        for (String name : names) {
+            authority.admit(name, true);
+            cluster.start(name);
+        }
+        cluster.advance(MINUTE);
+        assertThat(cluster.packet(names.getFirst(), names.getLast())).isPresent();
+        assertThat(lengths).contains(Fragments.MAX_LENGTH).allMatch(length -> length <= Fragments.MAX_LENGTH);
+    }
+
+    @Test
+    void theTranscriptCoversBothNamesBothBootIdsTheKeyAndBothShares() {
+        var one = new BootId(1, 1);
+        var two = new BootId(2, 2);
+        var key = new KeyId(1, 1);
+        byte[] none = {};
+        byte[] share = {1};
+        var message = new ExchangeMessage(true, one, one, key, share, none);
+        assertThat(List.of(
+                        message.transcript("a", "bc", none),
+                        message.transcript("ab", "c", none),
+                        message.transcript("x", "bc", none),
+                        message.transcript("a", "xx", none),
+                        message.transcript("a", "bc", share),
+                        new ExchangeMessage(false, one, one, key, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, two, one, key, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, two, key, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, new KeyId(1, 2), share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, key, new byte[] {2}, none).transcript("a", "bc", none)))
+                .extracting(HexFormat.of()::formatHex)
+                .doesNotHaveDuplicates();
+    }
+
+    /** The expected key comes from Python's hmac module. */
+    @Test
+    void thePairKeyIsTheHkdfOfTheSecretAndTheClusterKey() {
+        var hex = HexFormat.of();
+        byte[] secret = hex.parseHex("02".repeat(64));
+        try (var key = new RingKey(new KeyId(1, 1), hex.parseHex("01".repeat(16)));
+                RingKey pair = key.mix(secret, hex.parseHex("03".repeat(32)))) {
+            assertThat(hex.formatHex(pair.copy())).isEqualTo("462235ffd3d956d39c3c012959f0b6ea");
+            assertThat(secret).containsOnly(0);
+        }
+    }
+
+    @Test
+    void theWarmUpRunsAWholeAgreement() {
+        assertThat(RotationWarmUp.run(new SecureRandom())).isTrue();
+    }
+}
