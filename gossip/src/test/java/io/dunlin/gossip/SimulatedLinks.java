@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -197,6 +198,13 @@ final class SimulatedLinks implements LinkNetwork {
         @Override
         public boolean isDialed() {
             return isDialed;
+        }
+
+        @Override
+        public Optional<HostPort> dialedAddress() {
+            return Optional.of(remoteAddress())
+                    .filter(_ -> isDialed)
+                    .map(address -> new HostPort(address.getHostString(), address.getPort()));
         }
 
         @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dunlin.gossip.links.streams.ProxyExclusions;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
+import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.Locale;
@@ -94,9 +95,17 @@ public final class HttpProxy {
         return address;
     }
 
-    /** Returns whether the proxy may be used to reach {@code target}. */
+    /**
+     * Returns whether the proxy may be used to reach {@code target}. A proxy on another host never serves loopback,
+     * which would mean that host.
+     */
     public boolean serves(HostPort target) {
-        return !exclusions.contains(target);
+        return !exclusions.contains(target) && (!isLoopback(target) || isLoopback(address));
+    }
+
+    private static boolean isLoopback(HostPort where) {
+        InetAddress literal = where.address().getAddress();
+        return literal == null ? where.host().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     @Nullable

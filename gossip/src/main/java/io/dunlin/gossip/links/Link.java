@@ -1,7 +1,9 @@
 package io.dunlin.gossip.links;
 
+import io.dunlin.gossip.transport.HostPort;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
  * An established connection with another member. It carries messages, which are encrypted and arrive in order, and
@@ -21,6 +23,12 @@ public interface Link extends AutoCloseable {
 
     /** Returns the remote address of the TCP connection, which may belong to a NAT router or a proxy. */
     InetSocketAddress remoteAddress();
+
+    /**
+     * Returns the address at which this end dialed the peer, or empty if the peer opened the connection. Unlike
+     * {@link #remoteAddress}, it is never a proxy's address, so it can be dialed again.
+     */
+    Optional<HostPort> dialedAddress();
 
     /** Returns the local address of the TCP connection. */
     InetSocketAddress localAddress();

@@ -22,7 +22,6 @@ import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link UnprovenConnections} admits the connection, and closes it if the following steps take too long.
  *   <li>A short-lived platform thread performs the TLS handshake, if the port has one, and reads the preamble.
  *   <li>For a link, that thread performs the link handshake. For a manager, it connects to one of the swarm's managers.
- *       The client cannot name an address, and needs no key, because the manager authenticates it.
+ *       The client cannot name an address, and needs no key, because the manager authenticates it. It may not start with
+ *       another preamble, which the manager's port would serve: one connection could then nest splices without limit.
  *   <li>The connection moves to the event loop.
  * </ol>
  *
@@ -49,7 +49,7 @@ public final class LinkServer {
     private final Handshake handshake;
     private final LinkLimits limits;
     private final UnprovenConnections unproven;
-    private final Semaphore splices;
+    private final SpliceBudget splices;
     private volatile Supplier<List<InetSocketAddress>> managers = List::of;
     private volatile @Nullable InetSocketAddress lastUnreachable;
     private volatile @Nullable InetSocketAddress tlsAddress;
@@ -60,7 +60,7 @@ public final class LinkServer {
         this.handshake = handshake;
         this.limits = limits;
         this.unproven = new UnprovenConnections(loop, limits, links.counters);
-        this.splices = new Semaphore(limits.links());
+        this.splices = new SpliceBudget(limits.links());
     }
 
     /** Returns whether a connection that starts with the given byte, signed or unsigned, is for {@link #accept}. */
@@ -138,7 +138,7 @@ public final class LinkServer {
     private void admit(SocketChannel channel, byte[] alreadyRead, @Nullable TlsEngines tls) {
         try {
             var source = (InetSocketAddress) channel.getRemoteAddress();
-            if (unproven.add(channel, source.getAddress())) {
+            if (unproven.add(channel, Client.of(source.getAddress()))) {
                 Thread.ofPlatform()
                         .daemon()
                         .name("dunlin-link-accept")
@@ -163,7 +163,7 @@ public final class LinkServer {
             SocketStream stream = tls == null ? new TcpStream(channel) : TlsStream.open(channel, tls.server());
             switch (Preamble.read(stream, alreadyRead)) {
                 case LINK -> serveLink(stream);
-                case MANAGER -> serveManager(stream);
+                case MANAGER -> serveManager(stream, Client.of(source.getAddress()));
             }
         } catch (IOException | RuntimeException e) {
             unproven.refuse(channel, counterFor(e));
@@ -187,12 +187,12 @@ public final class LinkServer {
         Preamble.answer(stream);
         Handshake.Session session = handshake.accept(stream, () -> links.size() < limits.links());
         if (unproven.remove(stream.channel())) {
-            links.add(stream, session, false, _ -> {});
+            links.add(stream, session, null, _ -> {});
         }
     }
 
-    private void serveManager(SocketStream client) throws IOException {
-        if (!splices.tryAcquire()) {
+    private void serveManager(SocketStream client, Client source) throws IOException {
+        if (!splices.tryAcquire(source)) {
             throw Preamble.refuse(client, Status.BUSY);
         }
         SocketStream manager = null;
@@ -200,8 +200,13 @@ public final class LinkServer {
         try {
             manager = connectToManager(client);
             Preamble.answer(client);
-            var splice =
-                    new Splice(loop, client, manager, limits.spliceIdleTimeout().toNanos(), splices::release);
+            var splice = new Splice(
+                    loop,
+                    client,
+                    manager,
+                    LinkServer::isPreamble,
+                    limits.spliceIdleTimeout().toNanos(),
+                    () -> splices.release(source));
             isSpliced = unproven.remove(client.channel())
                     && loop.offer(() -> {
                         links.counters.increment(LinkCounter.SPLICED);
@@ -209,7 +214,7 @@ public final class LinkServer {
                     });
         } finally {
             if (!isSpliced) {
-                splices.release();
+                splices.release(source);
                 if (manager != null) {
                     manager.close();
                     client.close();

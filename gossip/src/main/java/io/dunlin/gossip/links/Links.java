@@ -186,7 +186,7 @@ public final class Links implements AutoCloseable {
             }
             handshake.confirm(stream, session);
             timer.cancel();
-            links.add(stream, session, true, link -> {
+            links.add(stream, session, winner.route().target(), link -> {
                 if (!result.complete(link)) {
                     link.close();
                 }

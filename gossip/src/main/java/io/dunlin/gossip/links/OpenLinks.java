@@ -5,6 +5,7 @@ import io.dunlin.gossip.links.protocol.Keepalive;
 import io.dunlin.gossip.links.protocol.LinkMemory;
 import io.dunlin.gossip.links.streams.SocketStream;
 import io.dunlin.gossip.loop.EventLoop;
+import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,11 +38,12 @@ final class OpenLinks {
     /**
      * Moves a connection that has completed its handshake to the event loop. Thread-safe.
      *
+     * @param dialedAddress the address that this member dialed, or null if it accepted the connection
      * @param started called on the event loop after the listener; not called if the member is closed first
      */
-    void add(SocketStream stream, Handshake.Session session, boolean isDialed, Consumer<Link> started)
+    void add(SocketStream stream, Handshake.Session session, @Nullable HostPort dialedAddress, Consumer<Link> started)
             throws IOException {
-        var link = new SocketLink(this, stream, session, isDialed);
+        var link = new SocketLink(this, stream, session, dialedAddress);
         boolean isQueued = loop.offer(() -> {
             if (isClosed) {
                 stream.close();

@@ -20,6 +20,7 @@ import java.nio.channels.SelectionKey;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class SocketLink implements Link {
     private final SocketStream stream;
     private final String peer;
     private final Kind kind;
-    private final boolean isDialed;
+    private final @Nullable HostPort dialedAddress;
     private final InetSocketAddress remoteAddress;
     private final InetSocketAddress localAddress;
     private final KeyProofs proofs;
@@ -62,12 +63,13 @@ final class SocketLink implements Link {
     private boolean isLingering;
     private boolean isReportedClosed;
 
-    SocketLink(OpenLinks owner, SocketStream stream, Handshake.Session session, boolean isDialed) throws IOException {
+    SocketLink(OpenLinks owner, SocketStream stream, Handshake.Session session, @Nullable HostPort dialedAddress)
+            throws IOException {
         this.owner = owner;
         this.stream = stream;
         this.peer = session.peer();
         this.kind = session.kind() < KINDS.size() ? KINDS.get(session.kind()) : Kind.TCP;
-        this.isDialed = isDialed;
+        this.dialedAddress = dialedAddress;
         this.remoteAddress = (InetSocketAddress) stream.channel().getRemoteAddress();
         this.localAddress = (InetSocketAddress) stream.channel().getLocalAddress();
         this.proofs = session.proofs();
@@ -93,6 +95,11 @@ final class SocketLink implements Link {
     }
 
     @Override
+    public Optional<HostPort> dialedAddress() {
+        return Optional.ofNullable(dialedAddress);
+    }
+
+    @Override
     public InetSocketAddress localAddress() {
         return localAddress;
     }
@@ -104,7 +111,7 @@ final class SocketLink implements Link {
 
     @Override
     public boolean isDialed() {
-        return isDialed;
+        return dialedAddress != null;
     }
 
     @Override

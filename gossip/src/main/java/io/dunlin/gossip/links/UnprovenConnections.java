@@ -3,7 +3,6 @@ package io.dunlin.gossip.links;
 import io.dunlin.gossip.links.streams.SocketStream;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Clock.Timer;
-import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number and the lifetime of accepted connections that have not completed their handshake.
  *
- * <p>When the limit is reached, a new connection evicts the oldest one of the address that has the most, provided that
- * this address has at least two more than the newcomer's, or that the connection is overdue. Silent clients therefore
+ * <p>When the limit is reached, a new connection evicts the oldest one of the {@link Client} that has the most, provided that
+ * this client has at least two more than the newcomer, or that the connection is overdue. Silent clients therefore
  * cannot lock out others, and a burst of members does not evict handshakes that are about to complete. Thread-safe.
  */
 final class UnprovenConnections {
@@ -28,7 +27,7 @@ final class UnprovenConnections {
     private final Map<SocketChannel, Entry> entries = new LinkedHashMap<>(); // oldest first
     private boolean isClosed;
 
-    private record Entry(SocketChannel channel, InetAddress source, long acceptedNanos, Timer deadline) {}
+    private record Entry(SocketChannel channel, Client source, long acceptedNanos, Timer deadline) {}
 
     UnprovenConnections(EventLoop loop, LinkLimits limits, LinkCounters counters) {
         this.loop = loop;
@@ -37,7 +36,7 @@ final class UnprovenConnections {
     }
 
     /** Admits a connection, which is closed unless it is removed in time. Returns false if it must be rejected. */
-    synchronized boolean add(SocketChannel channel, InetAddress source) {
+    synchronized boolean add(SocketChannel channel, Client source) {
         if (isClosed) {
             return false;
         }
@@ -56,8 +55,8 @@ final class UnprovenConnections {
         return true;
     }
 
-    private @Nullable Entry findVictim(InetAddress newcomer, long now) {
-        Map<InetAddress, Integer> totals = new HashMap<>();
+    private @Nullable Entry findVictim(Client newcomer, long now) {
+        Map<Client, Integer> totals = new HashMap<>();
         entries.values().forEach(entry -> totals.merge(entry.source(), 1, Integer::sum));
         int own = totals.getOrDefault(newcomer, 0);
         Entry victim = null;

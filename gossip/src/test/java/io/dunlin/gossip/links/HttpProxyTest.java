@@ -47,10 +47,13 @@ class HttpProxyTest {
         example.test:443      | example.test    | false
         10.0.0.0/9            | 10.127.0.1      | false
         10.0.0.0/9            | 10.128.0.1      | true
-        0.0.0.0/0             | [::1]           | true
+        0.0.0.0/0             | [::2]           | true
         fd00::/8              | [fd12::1]       | false
         fd00:0::1             | [fd00::1]       | false
         0.1                   | 10.0.0.1        | true
+        other                 | 127.0.0.2       | false
+        other                 | [::1]           | false
+        other                 | LocalHost       | false
         <local> 10.0.0.0/x /  | 10.0.0.1        | true
         """)
     void followsNoProxy(String noProxy, String target, boolean isServed) {

@@ -129,6 +129,27 @@ class LinkDialerTest {
     }
 
     @Test
+    void aLinkThroughAProxyKnowsTheAddressOfItsMember() throws Exception {
+        LinkedMember b = member("b");
+        HostPort proxy = resources.server(client -> {
+            var reader = new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+            var _ = reader.lines().takeWhile(line -> !line.isEmpty()).toList();
+            Socket member = resources.connect(b.plainPort);
+            client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));
+            Resources.inBackground(() -> member.getInputStream().transferTo(client.getOutputStream()));
+            client.getInputStream().transferTo(member.getOutputStream());
+        });
+        var identity = new Links.Identity("a", "", KeyRing.of(key(1)));
+        LinkedMember a = resources.add(new LinkedMember(identity, HttpProxy.parse(proxy.toString(), ""), LIMITS));
+        HostPort target = resources.closedPort();
+
+        Link link = a.dial(target).get();
+        assertThat(link.kind()).isEqualTo(Link.Kind.PROXY);
+        assertThat(link.remoteAddress()).isEqualTo(proxy.address());
+        assertThat(link.dialedAddress()).contains(target);
+    }
+
+    @Test
     void passesAConnectionOnToTheFirstManagerThatIsReachable() throws Exception {
         LinkedMember b = member("b");
         assertThatThrownBy(() -> dialer.dialManager(List.of(b.plainPort), TIMEOUT))

@@ -18,11 +18,13 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class LinkLimitsTest {
     private static final byte[] LINK_PREAMBLE = {(byte) 0xD1, 'L', 'N', 'K', 1, 1};
+    private static final byte[] MANAGER_PREAMBLE = {(byte) 0xD1, 'L', 'N', 'K', 1, 2};
     private static final Duration NEVER = Duration.ofHours(1);
     private static final int MIB = 1 << 20;
 
@@ -130,6 +132,44 @@ class LinkLimitsTest {
 
         deaf.forEach(Link::close);
         await(() -> toHealthy.send(message));
+    }
+
+    @Test
+    void theAddressesOfAnIpv6PrefixAreOneClient() {
+        List<Client> clients = Stream.of("2001:db8::1", "2001:db8::2:2", "2001:db8:0:1::1", "192.0.2.1", "192.0.2.2")
+                .map(address -> Client.of(InetAddress.ofLiteral(address)))
+                .toList();
+        assertThat(clients.get(0)).isEqualTo(clients.get(1));
+        assertThat(clients.subList(1, 5)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void oneClientCannotTakeAllConnectionsToManagers() throws Exception {
+        LinkedMember home = home(4, NEVER, 8, NEVER);
+        HostPort manager = resources.server(_ -> {});
+        home.links.server().serveManagers(() -> List.of(manager.address()));
+        var statuses = new ArrayList<Integer>();
+        for (int i = 0; i < 10; i++) {
+            InetAddress source = InetAddress.ofLiteral(i < 7 ? "127.0.0.2" : "127.0.0.3");
+            Socket client = resources.add(new Socket(LinkedMember.loopback(), home.plainPort.port(), source, 0));
+            client.getOutputStream().write(MANAGER_PREAMBLE);
+            statuses.add((int) client.getInputStream().readNBytes(5)[4]);
+        }
+        assertThat(statuses).as("0 is OK, and 2 is BUSY").containsExactly(0, 0, 0, 0, 0, 0, 2, 0, 0, 2);
+    }
+
+    @Test
+    void aConnectionToAManagerCannotAskForAnother() throws Exception {
+        LinkedMember home = home(4, NEVER, 10, NEVER);
+        // Like a manager's port, the plain port serves preambles.
+        home.links.server().serveManagers(() -> List.of(home.plainPort.address()));
+        Socket client = resources.connect(home.plainPort);
+        client.getOutputStream().write(MANAGER_PREAMBLE);
+        assertThat(client.getInputStream().readNBytes(5)).endsWith(0);
+
+        client.getOutputStream().write(MANAGER_PREAMBLE);
+        assertThat(client.getInputStream().read()).isEqualTo(-1);
+        assertThat(home.count(LinkCounter.SPLICED)).isOne();
     }
 
     @Test

@@ -68,6 +68,7 @@ class LinksTest {
         assertThat(List.of(dialed.peer(), accepted.peer())).containsExactly("b", "a");
         assertThat(List.of(dialed.kind(), accepted.kind())).containsOnly(kind);
         assertThat(List.of(dialed.isDialed(), accepted.isDialed())).containsExactly(true, false);
+        assertThat(accepted.dialedAddress()).isEmpty();
         assertThat(accepted.remoteAddress()).isEqualTo(dialed.localAddress());
         for (int length : new int[] {0, 1, 16_384, 16_385, 400_000}) {
             assertThat(dialed.send(randomBytes(length))).isTrue();

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,11 @@ public final class PathTable {
     private final long self;
     private final RelayBudget relayBudget = new RelayBudget();
 
-    // Guarded by this. The maps are keyed by node ID.
+    /** The links by node ID. Changed under the lock, but read without it, so that a worker never waits for a rebuild. */
+    private final Map<Long, PacketLink> links = new ConcurrentHashMap<>();
+
+    // Guarded by this. The map is keyed by node ID.
     private List<PeerRoute> routes = List.of();
-    private final Map<Long, PacketLink> links = new HashMap<>();
     private final Map<Long, PeerActivity> activities = new HashMap<>();
     private boolean isOutboundOnly;
 
@@ -102,7 +105,7 @@ public final class PathTable {
     }
 
     /** Returns the open link with a node, or null if there is none. */
-    public synchronized @Nullable PacketLink link(long node) {
+    public @Nullable PacketLink link(long node) {
         return links.get(node);
     }
 

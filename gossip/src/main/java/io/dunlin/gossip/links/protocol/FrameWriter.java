@@ -178,7 +178,7 @@ public final class FrameWriter {
         return content.array();
     }
 
-    /** Discards whatever is queued, returns its memory, and rejects further offers. */
+    /** Discards the queued frames, returns their memory, and rejects further offers. */
     public synchronized void release() {
         isReleased = true;
         packets.clear();

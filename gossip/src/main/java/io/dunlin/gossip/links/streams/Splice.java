@@ -4,8 +4,10 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Clock.Timer;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +24,12 @@ public final class Splice {
     private final EventLoop loop;
     private final End first;
     private final End second;
+    private final IntPredicate isForbidden;
     private final long idleNanos;
     private final Runnable onClose;
     private @Nullable Timer timer;
     private long lastActiveNanos;
+    private boolean hasFirstByte;
     private boolean isClosed;
 
     private static final class End {
@@ -43,11 +47,22 @@ public final class Splice {
         }
     }
 
-    /** Creates a splice that owns both streams, and runs {@code onClose} once when it has closed them. */
-    public Splice(EventLoop loop, SocketStream first, SocketStream second, long idleNanos, Runnable onClose) {
+    /**
+     * Creates a splice that owns both streams, and runs {@code onClose} once when it has closed them.
+     *
+     * @param isForbidden tests the first byte from the first stream; if it matches, nothing is passed on
+     */
+    public Splice(
+            EventLoop loop,
+            SocketStream first,
+            SocketStream second,
+            IntPredicate isForbidden,
+            long idleNanos,
+            Runnable onClose) {
         this.loop = loop;
         this.first = new End(first);
         this.second = new End(second);
+        this.isForbidden = isForbidden;
         this.idleNanos = idleNanos;
         this.onClose = onClose;
     }
@@ -85,6 +100,12 @@ public final class Splice {
             if (length <= 0) {
                 to.hasWork = false;
                 return length == 0;
+            }
+            if (!hasFirstByte && from.equals(first)) {
+                hasFirstByte = true;
+                if (isForbidden.test(to.outgoing.get(0))) {
+                    throw new ProtocolException("the client started with a protocol that is not passed on");
+                }
             }
             lastActiveNanos = loop.nanoTime();
         }
