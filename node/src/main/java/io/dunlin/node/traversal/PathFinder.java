@@ -301,7 +301,7 @@ public final class PathFinder {
 
     private void updateRoute(Pair pair) {
         PeerRoute before = pair.route;
-        PeerRoute route = selector.route(pair);
+        PeerRoute route = selector.route(pair, now);
         pair.route = route;
         areRoutesStale |= !route.equals(before);
         if (before == null

@@ -28,10 +28,16 @@ final class PathSelector {
     /** The time for which an answer is evidence that a path works. */
     static final long FRESH = 1000;
 
-    /** The silence and the number of lost pings after which a path that was working has failed. */
-    private static final long FAILURE_SILENCE = 900;
+    /**
+     * The silence and the number of lost pings after which a path that was working has failed. With the wait for the
+     * next heartbeat, the pair moves before TCP's third retransmission at 1.4 seconds.
+     */
+    private static final long FAILURE_SILENCE = 700;
 
     private static final int FAILURE_PINGS = 6;
+
+    /** The silence after which an overloaded path has failed. TCP's fourth retransmission follows at 3 seconds. */
+    private static final long OVERLOADED_SILENCE = 2200;
 
     /** The same limits for a path that had not been confirmed lately, because its pair was idle. */
     private static final long UNCONFIRMED_SILENCE = 400;
@@ -46,6 +52,9 @@ final class PathSelector {
 
     /** The same for a path with a home node. It outlasts the loss of one keepalive. */
     private static final long HOME_LIFETIME = 40_000;
+
+    /** The time after its last answer for which the peer may have packets relayed from an address that is not in use. */
+    private static final long SOURCE_LIFETIME = 300_000;
 
     private static final int IPV4_HEADERS = 28;
     private static final int IPV6_HEADERS = 48;
@@ -131,7 +140,8 @@ final class PathSelector {
             pair.alternativeSince = now;
         }
         boolean wasConfirmed = current.silentSince - current.lastAnswer <= heartbeat + FRESH;
-        long silence = Math.max(wasConfirmed ? FAILURE_SILENCE : UNCONFIRMED_SILENCE, 3 * current.smoothedRoundTrip);
+        long limit = current.isOverloaded() ? OVERLOADED_SILENCE : FAILURE_SILENCE;
+        long silence = Math.max(wasConfirmed ? limit : UNCONFIRMED_SILENCE, 3 * current.smoothedRoundTrip);
         return current.unanswered >= (wasConfirmed ? FAILURE_PINGS : UNCONFIRMED_PINGS)
                 && pair.alarm.reached(Math.max(current.silentSince + silence, pair.alternativeSince + GRACE), now);
     }
@@ -203,7 +213,7 @@ final class PathSelector {
     }
 
     /** Returns the route for the pair's current path. */
-    PeerRoute route(Pair pair) {
+    PeerRoute route(Pair pair, long now) {
         PathState current = pair.current;
         NextHop hop = current == null ? null : members.hop(pair, current.path);
         PeerRoute.Kind kind;
@@ -233,7 +243,7 @@ final class PathSelector {
                 keys.out().ticket(),
                 keys.in().ticket(),
                 mtu,
-                otherSources(pair, hop));
+                otherSources(pair, hop, now));
     }
 
     private int mtu(Pair pair, @Nullable Pair relay) {
@@ -254,10 +264,12 @@ final class PathSelector {
     }
 
     /** Returns the verified addresses from which the peer may send, since the two ends can select different paths. */
-    private static Set<IpAddress> otherSources(Pair pair, @Nullable NextHop hop) {
+    private static Set<IpAddress> otherSources(Pair pair, @Nullable NextHop hop, long now) {
         var sources = new HashSet<IpAddress>();
         for (PathState state : pair.paths.values()) {
-            if (state.isVerified() && state.path instanceof Path.Udp(var udp) && !udp.equals(hop)) {
+            if (state.path instanceof Path.Udp(var udp)
+                    && !udp.equals(hop)
+                    && !pair.alarm.reached(state.lastAnswer + SOURCE_LIFETIME, now)) {
                 sources.add(udp.address());
             }
         }

@@ -5,6 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** What the pings on one path to one peer have shown. */
 final class PathState {
+    private static final long MIN_PATIENCE = 150;
+
+    /** The least time between two requested pings, since each of a peer's frames can cause one. */
+    private static final long MIN_SPACING = 20;
+
+    /** The number of pings that it takes to get an answer from a path that is overloaded. */
+    private static final int PINGS_UNDER_LOAD = 3;
+
     final Path path;
 
     long lastSent = Alarm.NEVER;
@@ -39,6 +47,9 @@ final class PathState {
     /** This node's address, as the peer sees it on this path. */
     NextHop.@Nullable Udp observed;
 
+    /** One bit for each of the last 32 answers, which is set if that answer took several retries. */
+    private int lateAnswers;
+
     PathState(Path path) {
         this.path = path;
     }
@@ -47,10 +58,20 @@ final class PathState {
         return lastAnswer != Alarm.NEVER;
     }
 
-    /** Schedules up to the given number of pings, the first of them at once. */
+    /** Returns the time after which an answer is overdue. */
+    long patience() {
+        return Math.max(MIN_PATIENCE, 3 * smoothedRoundTrip / 2);
+    }
+
+    /** Returns whether the path has fallen silent and recovered more than once lately, as behind a full queue. */
+    boolean isOverloaded() {
+        return Integer.bitCount(lateAnswers) > 1;
+    }
+
+    /** Schedules up to the given number of pings, the first of them as soon as possible. */
     void probe(int count, long now) {
         tries = Math.max(tries, count);
-        nextTry = now;
+        nextTry = Math.max(now, lastSent + MIN_SPACING);
     }
 
     void sent(long now) {
@@ -62,6 +83,10 @@ final class PathState {
     }
 
     void answered(long elapsedNanos, long now) {
+        if (isVerified() && unanswered > 0) {
+            boolean isLate = unanswered >= PINGS_UNDER_LOAD && now - silentSince > patience();
+            lateAnswers = lateAnswers << 1 | (isLate ? 1 : 0);
+        }
         long elapsed = elapsedNanos / 1_000_000;
         smoothedRoundTrip = isVerified() ? (7 * smoothedRoundTrip + elapsed) / 8 : elapsed;
         roundTripNanos = elapsedNanos;

@@ -24,7 +24,6 @@ final class ProbeScheduler {
     /** The interval between keepalives. Few NATs forget a UDP mapping in less than 20 seconds. */
     private static final long KEEPALIVE = 15_000;
 
-    private static final long MIN_PATIENCE = 150;
     private static final long RETRY = 100;
 
     /** The retry intervals after a long silence and after a very long one, when the peer is probably down. */
@@ -163,7 +162,7 @@ final class ProbeScheduler {
     /** Sends heartbeats on the current path, and looks for a replacement when they go unanswered. */
     private void watch(Pair pair, long interval, boolean isInUse, long now) {
         PathState current = pair.current;
-        long patience = current == null ? 0 : Math.max(MIN_PATIENCE, 3 * current.smoothedRoundTrip / 2);
+        long patience = current == null ? 0 : current.patience();
         if (current != null) {
             long pause = pair.punch.awaitsPeer(now) ? patience : interval;
             if (pair.alarm.reached(current.lastSent + pause, now) && ping(pair, current, true, now)) {

@@ -21,6 +21,8 @@ final class LyingPeer implements PathFinder.Output {
     /** The destination of each frame that the path finder has sent over UDP. */
     final List<NextHop.Udp> targets = new ArrayList<>();
 
+    int framesOverLink;
+
     private final FrameCipher cipher = new FrameCipher(ID);
     private final FrameCipher.Session session;
     private long nowNanos;
@@ -75,6 +77,8 @@ final class LyingPeer implements PathFinder.Output {
     public void send(NextHop hop, byte[] frame, int ttl) {
         if (hop instanceof NextHop.Udp target) {
             targets.add(target);
+        } else {
+            framesOverLink++;
         }
     }
 

@@ -12,44 +12,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Simulates the topologies and events that {@link NatMatrixTest} does not cover. */
+/** Simulates the topologies that {@link NatMatrixTest} does not cover. */
 class PathScenarioTest {
-    /** Two nodes behind their own NATs, which share two home nodes. */
-    private record Sites(
-            SimulatedNode m0,
-            SimulatedNode m1,
-            SimulatedNat natA,
-            SimulatedNat natB,
-            SimulatedNode a,
-            SimulatedNode b) {
-        static Sites of(SimulatedInternet net, SimulatedNat.Type type) {
-            SimulatedNode m0 = net.reachable("m0");
-            SimulatedNode m1 = net.reachable("m1");
-            SimulatedNat natA = net.nat(type);
-            SimulatedNat natB = net.nat(type);
-            var sites = new Sites(
-                    m0,
-                    m1,
-                    natA,
-                    natB,
-                    net.behind("a", natA).withHomes(m0, m1),
-                    net.behind("b", natB).withHomes(m0, m1));
-            net.gossip();
-            return sites;
-        }
-
-        Conversation talk(SimulatedInternet net, Kind expected) {
-            var talk = new Conversation(net, a, b);
-            net.pass(net.random.nextInt(2000, 2500));
-            talk.assertBothUse(expected);
-            return talk;
-        }
-    }
-
     private static void block(SimulatedNode one, SimulatedNode other) {
         one.call(now -> one.finder.blocked(other.name, now));
         other.call(now -> other.finder.blocked(one.name, now));
@@ -57,7 +26,7 @@ class PathScenarioTest {
 
     @Test
     void routesExistBeforeAnyFrameIsAnswered() {
-        var sites = Sites.of(new SimulatedInternet(1), PORT_RESTRICTED);
+        var sites = new Sites(new SimulatedInternet(1), PORT_RESTRICTED);
 
         assertThat(sites.a.routeTo(sites.m0).kind()).isEqualTo(Kind.LINK);
         assertThat(sites.a.routeTo(sites.b).kind()).isEqualTo(Kind.RELAYED);
@@ -65,11 +34,12 @@ class PathScenarioTest {
         assertThat(sites.m0.routeTo(sites.m1).kind()).isEqualTo(Kind.DIRECT);
     }
 
-    @Test
-    void twoNodesBehindOneNatUseTheirLanWithOrWithoutHairpinning() {
+    @ParameterizedTest
+    @EnumSource
+    void twoNodesBehindOneNatUseTheirLanWithOrWithoutHairpinning(SimulatedNat.Type type) {
         withSeeds(net -> {
             SimulatedNode home = net.reachable("home");
-            SimulatedNat nat = net.nat(PORT_RESTRICTED);
+            SimulatedNat nat = net.nat(type);
             nat.hairpins = net.random.nextBoolean();
             SimulatedNode a =
                     net.behind("a", nat, IpAddress.parse("192.168.1.2")).withHomes(home);
@@ -125,7 +95,7 @@ class PathScenarioTest {
     void lowTtlsKeepCarelessRoutersFromTakingThePort() {
         withSeeds(net -> {
             net.routers = 1;
-            var sites = Sites.of(net, CARELESS_LINUX);
+            var sites = new Sites(net, CARELESS_LINUX);
             net.pass(1000);
             sites.talk(net, Kind.PUNCHED);
 
@@ -137,7 +107,7 @@ class PathScenarioTest {
     void anExpiredMappingIsNotOfferedForPunching() {
         withSeeds(net -> {
             net.delay = 5;
-            var sites = Sites.of(net, CARELESS_LINUX);
+            var sites = new Sites(net, CARELESS_LINUX);
             net.pass(8000);
             sites.natB.reset();
             // The home node whose observation counts answers late, so punching would finish with the old port.
@@ -153,7 +123,7 @@ class PathScenarioTest {
         withSeeds(net -> {
             net.routers = 0;
             net.delay = 1;
-            var sites = Sites.of(net, CARELESS_LINUX);
+            var sites = new Sites(net, CARELESS_LINUX);
             net.pass(net.random.nextInt(2) * 5000L);
             var talk = new Conversation(net, sites.a, sites.b);
 
@@ -240,7 +210,7 @@ class PathScenarioTest {
     @Test
     void aRefusingRelayIsReplaced() {
         withSeeds(net -> {
-            var sites = Sites.of(net, SYMMETRIC);
+            var sites = new Sites(net, SYMMETRIC);
             sites.m0.refuses = true;
             var talk = new Conversation(net, sites.a, sites.b);
             assertThat(talk.longestPauseIn(3000)).isLessThanOrEqualTo(2000);
@@ -276,86 +246,10 @@ class PathScenarioTest {
     }
 
     @Test
-    void trafficMovesToLinksWhenUdpStopsAndBackWhenItReturns() {
-        withSeeds(net -> {
-            var sites = Sites.of(net, PORT_RESTRICTED);
-            var talk = sites.talk(net, Kind.PUNCHED);
-
-            sites.natA.blocksUdp = true;
-            assertThat(talk.longestPauseIn(10_000)).isLessThanOrEqualTo(2000);
-            assertThat(sites.a.routeTo(sites.b).hop()).isInstanceOf(NextHop.OverLink.class);
-
-            sites.natA.blocksUdp = false;
-            assertThat(talk.longestPauseIn(70_000)).isLessThan(500);
-            talk.assertBothUse(Kind.PUNCHED);
-        });
-    }
-
-    @Test
-    void aNodeThatRoamsToAnotherNetworkKeepsItsTraffic() {
-        withSeeds(net -> {
-            var sites = Sites.of(net, PORT_RESTRICTED);
-            var talk = sites.talk(net, Kind.PUNCHED);
-            SimulatedNat cafe = net.nat(PORT_RESTRICTED);
-
-            net.attach(sites.a, cafe, List.of(IpAddress.parse("192.168.7.7")));
-            sites.a.homes.forEach(sites.a::unlink);
-            net.after(500, net::gossip);
-
-            assertThat(talk.longestPauseIn(3000)).isLessThanOrEqualTo(2000);
-            talk.assertBothUse(Kind.PUNCHED);
-            assertThat(Objects.requireNonNull(sites.b.pathTo(sites.a).address()).address())
-                    .isEqualTo(cafe.address);
-        });
-    }
-
-    @Test
-    void aRestartedPeerOrRelayIsReachedWithItsNewKeys() {
-        withSeeds(net -> {
-            var sites = Sites.of(net, SYMMETRIC);
-            var talk = sites.talk(net, Kind.RELAYED);
-            for (SimulatedNode node : List.of(sites.m0, sites.b)) {
-                node.restart();
-                net.after(500, net::gossip);
-                assertThat(talk.longestPauseIn(5000)).isLessThanOrEqualTo(2000);
-                assertThat(sites.a.routeTo(sites.b).hop()).isInstanceOf(NextHop.Udp.class);
-            }
-        });
-    }
-
-    @Test
-    void stallsAndFullQueuesDoNotMoveAPath() {
-        withSeeds(net -> {
-            var sites = Sites.of(net, PORT_RESTRICTED);
-            var talk = sites.talk(net, Kind.PUNCHED);
-            for (int i = 0; i < 6; i++) {
-                (i % 2 == 0 ? sites.a : sites.b).stall(net.random.nextInt(500, 6000));
-                talk.assertStableFor(7000);
-            }
-            net.drops = (from, to) -> from == sites.a && to == sites.b && net.random.nextInt(5) == 0;
-            talk.assertStableFor(30_000);
-        });
-    }
-
-    @Test
-    void aLongRoundTripSlowsPunchingButCausesNoFlapping() {
-        withSeeds(net -> {
-            net.delay = 300;
-            var sites = Sites.of(net, CARELESS_LINUX);
-            net.pass(5000);
-            var talk = new Conversation(net, sites.a, sites.b);
-            net.pass(8000);
-
-            talk.assertBothUse(Kind.PUNCHED);
-            talk.assertStableFor(20_000);
-        });
-    }
-
-    @Test
     void paddedPingsLowerTheMtuAndRaiseItAgain() {
         withSeeds(net -> {
             net.mtu = 1400;
-            var sites = Sites.of(net, PORT_RESTRICTED);
+            var sites = new Sites(net, PORT_RESTRICTED);
             assertThat(sites.a.routeTo(sites.b).mtu()).isEqualTo(1500 - 48);
             sites.talk(net, Kind.PUNCHED);
             net.pass(3000);
@@ -370,7 +264,7 @@ class PathScenarioTest {
     @Test
     void anIdleClusterSendsOnlyKeepalivesToHomeNodes() {
         withSeeds(net -> {
-            var sites = Sites.of(net, PORT_RESTRICTED);
+            var sites = new Sites(net, PORT_RESTRICTED);
             sites.natB.blocksUdp = net.random.nextBoolean();
             sites.talk(net, sites.natB.blocksUdp ? Kind.RELAYED : Kind.PUNCHED).end();
             net.pass(240_000);
@@ -390,7 +284,7 @@ class PathScenarioTest {
     void pingMeasuresARoundTripOnAnyPathOrTimesOut() {
         var net = new SimulatedInternet(1);
         net.delay = 20;
-        var sites = Sites.of(net, SYMMETRIC);
+        var sites = new Sites(net, SYMMETRIC);
         net.pass(1000);
 
         assertThat(ping(net, sites.m0, "m1").orElseThrow().roundTrip())
@@ -414,7 +308,7 @@ class PathScenarioTest {
     @Test
     void theNatTypeFollowsFromWhatHomeNodesObserve() {
         var net = new SimulatedInternet(1);
-        var cone = Sites.of(net, PORT_RESTRICTED);
+        var cone = new Sites(net, PORT_RESTRICTED);
         cone.natB.blocksUdp = true;
         SimulatedNode symmetric = net.behind("symmetric", net.nat(SYMMETRIC)).withHomes(cone.m0, cone.m1);
         SimulatedNode oneHome = net.behind("one-home", net.nat(SYMMETRIC)).withHomes(cone.m0);

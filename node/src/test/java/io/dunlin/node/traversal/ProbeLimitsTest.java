@@ -50,6 +50,18 @@ class ProbeLimitsTest {
     }
 
     @Test
+    void aPeerThatKeepsStartingRoundsCannotUseUpTheNodesPings() {
+        var liar = new LyingPeer(true);
+        int pings = 1000;
+        for (int round = 0; round < pings; round++) {
+            liar.say(LyingPeer.LINK, 0, ping(round, List.of()));
+            liar.pass(1);
+        }
+
+        assertThat(liar.framesOverLink - pings).as("frames other than pongs").isBetween(1, 60);
+    }
+
+    @Test
     void pingsFromForgedSourcesAreAnsweredAtALimitedRateAndMoveNothing() {
         var liar = new LyingPeer(true);
         for (int i = 0; i < 2000; i++) {

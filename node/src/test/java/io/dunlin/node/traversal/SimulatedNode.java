@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,10 @@ final class SimulatedNode implements PathFinder.Output {
     boolean isRunning = true;
     boolean seemsAlive = true;
     int framesSent;
+    int pathChanges;
+
+    /** Sees each control frame that the node receives. */
+    Consumer<byte[]> frameTap = _ -> {};
 
     private final SimulatedInternet net;
     private final StringBuilder history = new StringBuilder();
@@ -285,6 +290,7 @@ final class SimulatedNode implements PathFinder.Output {
     private void deliver(NextHop from, long viaRelay, Packet packet) {
         byte[] frame = packet.frame;
         if (frame != null) {
+            frameTap.accept(frame);
             call(now -> finder.frame(from, viaRelay, frame, now));
             return;
         }
@@ -322,6 +328,7 @@ final class SimulatedNode implements PathFinder.Output {
 
     @Override
     public void pathChanged(PathFinder.Report path) {
+        pathChanges++;
         history.append("\n  %d ms: %s to %s is %s, relay %s, at %s"
                 .formatted(net.now(), name, path.peer(), path.kind(), path.relay(), path.address()));
     }
