@@ -18,6 +18,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Reachability;
 import io.dunlin.node.peers.OpenGossip;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.assembly.MemberStatus;
@@ -197,6 +198,9 @@ final class GossipCluster implements Cluster {
     public String describe(OverlayNode node) {
         if (node.gossipAddress().isEmpty()) {
             return "without gossip";
+        }
+        if (node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
+            return "outbound-only, so others must join through another node";
         }
         return (isOpen ? "without key-file, anyone who reaches this port can use" : "others can use") + " join="
                 + node.gossipAddress().get();
