@@ -121,10 +121,14 @@ final class PingCommand implements Callable<Integer> {
         if (failed.isEmpty()) {
             return ExitCode.OK;
         }
+        String names = String.join(", ", failed);
         print(
                 spec.commandLine().getErr(),
-                List.of((isSilent ? "no reply from " : "no direct path to ") + String.join(", ", failed)
-                        + ": run \"overlay-node netcheck\" on both nodes"));
+                List.of(
+                        isSilent
+                                ? "no reply from " + names
+                                        + ": see \"overlay-node status\", and run \"overlay-node netcheck\" on both nodes"
+                                : "no direct path to " + names + ": run \"overlay-node netcheck\" on both nodes"));
         return ExitCode.FAILED;
     }
 

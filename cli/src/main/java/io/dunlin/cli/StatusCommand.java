@@ -149,13 +149,20 @@ final class StatusCommand extends ClientCommand {
                     peer.state(),
                     peer.dataPath().isEmpty() ? "outbound-only" : peer.dataPath(),
                     peer.packets(),
-                    Objects.requireNonNullElse(peer.lastContact(), "never"),
+                    lastContact(peer),
                     String.valueOf(peer.endpoints()),
                     Objects.requireNonNullElse(peer.keys(), ""),
                     path == null ? "" : PathText.roundTrip(path.roundTripMillis()),
                     path == null ? "" : PathText.kind(path));
         }
         lines.addAll(table.lines(""));
+    }
+
+    /** Returns the time of the last contact. Its absence means "never" only on the direct path, which is always probed. */
+    private static String lastContact(StatusReply.Peer peer) {
+        PathReply path = peer.path();
+        return Objects.requireNonNullElse(
+                peer.lastContact(), path == null || path.kind().equals("direct") ? "never" : "");
     }
 
     private static void addNetwork(List<String> lines, StatusReply.Network network) {

@@ -182,16 +182,16 @@ class PathCommandsTest {
     @Test
     void netcheckTellsAReachableNodeFromAnOutboundOnlyOne() {
         assertThat(ok(2, "netcheck --timeout 1m"))
-                .startsWith("node host2: reachable")
+                .startsWith("node host2 is reachable")
                 .containsPattern("data path 4789/udp: +can be dialed")
                 .containsPattern("proxy: +127.0.143.2:3128\n")
                 .containsPattern("relaying: +off")
-                .doesNotContain("cannot be dialed");
+                .doesNotContain("cannot be dialed", "home nodes");
         assertThat(ok(3, "netcheck --timeout 1m"))
-                .startsWith("node host3: outbound-only")
+                .startsWith("node host3 is outbound-only")
                 .containsPattern("gossip 7946/tcp: +cannot be dialed")
                 .containsPattern("link: +host1, ")
-                .containsPattern("relaying: +on, for up to 1024 pairs and 10000 Mbit/s");
+                .containsPattern("relaying: +on, for up to 1024 pairs and 10 Gbit/s");
         assertThat(json(ok(1, "netcheck --json --timeout 1m")).path("tlsListen").asText())
                 .isEqualTo(PREFIX + "1:8443");
     }

@@ -94,7 +94,7 @@ class StatusCommandTest {
                 reachability: reachable, seen as 192.168.39.1
                 PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS   KEYS     RTT      PATH
                 host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1           signed   0.25ms   direct
-                laptop      alive    outbound-only   open      never                  0           signed   31.3ms   relayed by host2
+                laptop      alive    outbound-only   open      -                      0           signed   31.3ms   relayed by host2
                 long-name   failed   192.168.39.30   unknown   never                  0           -        -        -
                 network backend: VNI 4096, 10.0.0.0/24, MTU 1409, encrypted
                   ENDPOINT   ADDRESSES   NODE    WHERE

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats paths and reachability for {@code status}, {@code ping} and {@code netcheck}. */
 public final class PathText {
+    private static final int MAX_LINKS = 10;
+
     private PathText() {}
 
     /** Returns the kind of a path, such as {@code punched} or {@code relayed by host1}. */
@@ -42,7 +44,7 @@ public final class PathText {
     public static List<String> report(NetcheckReply check) {
         ReachabilityReply node = check.reachability();
         var lines = new ArrayList<String>();
-        lines.add("node " + check.node() + ": " + meaning(node.state()));
+        lines.add("node " + check.node() + " " + meaning(node.state()));
         for (ReachabilityReply.Port port : node.ports()) {
             add(
                     lines,
@@ -53,13 +55,16 @@ public final class PathText {
         if (!node.mappedAddresses().isEmpty()) {
             add(lines, "data path seen as", list(node.mappedAddresses()));
         }
-        add(lines, "NAT", nat(node.nat()));
-        add(lines, "UDP", check.udp() == null ? "unknown" : check.udp() ? "works" : "blocked");
-        add(lines, "home nodes", list(node.homes()));
-        if (node.links().isEmpty()) {
-            add(lines, "links", "none");
+        boolean isOutboundOnly = node.state().equals("outbound-only");
+        if (isOutboundOnly
+                || !node.nat().equals("unknown")) { // Only a node that uses paths through NAT learns its type.
+            add(lines, "NAT", nat(node));
         }
-        node.links().forEach(link -> add(lines, "link", link.peer() + ", " + link.transport() + ", " + link.address()));
+        add(lines, "UDP", check.udp() == null ? "unknown" : check.udp() ? "works" : "blocked");
+        if (isOutboundOnly) {
+            add(lines, "home nodes", list(node.homes()));
+        }
+        addLinks(lines, node.links());
         add(lines, "TLS port", Objects.requireNonNullElse(check.tlsListen(), "none"));
         add(lines, "proxy", Objects.requireNonNullElse(check.proxy(), "none"));
         add(lines, "relaying", relay(check.relay()));
@@ -70,34 +75,49 @@ public final class PathText {
         return lines;
     }
 
+    private static void addLinks(List<String> lines, List<ReachabilityReply.Link> links) {
+        if (links.isEmpty()) {
+            add(lines, "links", "none");
+        }
+        links.stream()
+                .limit(MAX_LINKS)
+                .forEach(link -> add(lines, "link", link.peer() + ", " + link.transport() + ", " + link.address()));
+        if (links.size() > MAX_LINKS) {
+            lines.add("  and " + (links.size() - MAX_LINKS) + " more links (use --json to list all)");
+        }
+    }
+
     private static void add(List<String> lines, String label, String value) {
         lines.add(String.format(Locale.ROOT, "  %-21s %s", label + ":", value));
     }
 
     private static String meaning(String state) {
         return switch (state) {
-            case "reachable" -> "reachable: other nodes can dial it";
-            case "outbound-only" -> "outbound-only: it cannot be dialed, and is reached through its home nodes";
-            case "unreachable" -> "unreachable: other nodes cannot dial it";
-            default -> "reachability " + state;
+            case "reachable" -> "is reachable: other nodes can dial it";
+            case "outbound-only" -> "is outbound-only: it cannot be dialed, and is reached through its home nodes";
+            case "unreachable" -> "is unreachable: other nodes cannot dial it";
+            default -> "has not been checked: whether other nodes can dial it is unknown";
         };
     }
 
-    private static String nat(String type) {
-        return switch (type) {
+    private static String nat(ReachabilityReply node) {
+        return switch (node.nat()) {
             case "endpoint-independent" -> "endpoint-independent mapping (hole punching usually works)";
             case "endpoint-dependent" -> "endpoint-dependent mapping (symmetric NAT)";
-            case "no-udp" -> "unknown";
-            default -> type;
+            case "no-udp" -> "type unknown (the test needs UDP)";
+            case "unknown" ->
+                node.mappedAddresses().isEmpty() ? "unknown" : "type unknown (the test needs two reachable members)";
+            default -> node.nat();
         };
     }
 
     private static String relay(NetcheckReply.Relay relay) {
-        String megabits = BigDecimal.valueOf(relay.maxBytesPerSecond())
-                .multiply(BigDecimal.valueOf(Byte.SIZE, 6))
-                .stripTrailingZeros()
-                .toPlainString();
-        return relay.enabled() ? "on, for up to " + relay.maxPairs() + " pairs and " + megabits + " Mbit/s" : "off";
+        BigDecimal megabits = BigDecimal.valueOf(relay.maxBytesPerSecond()).multiply(BigDecimal.valueOf(Byte.SIZE, 6));
+        BigDecimal gigabits = megabits.movePointLeft(3);
+        String rate = gigabits.compareTo(BigDecimal.ONE) < 0
+                ? megabits.stripTrailingZeros().toPlainString() + " Mbit/s"
+                : gigabits.stripTrailingZeros().toPlainString() + " Gbit/s";
+        return relay.enabled() ? "on, for up to " + relay.maxPairs() + " pairs and " + rate : "off";
     }
 
     private static String list(List<String> items) {

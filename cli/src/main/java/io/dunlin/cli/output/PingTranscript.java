@@ -46,7 +46,9 @@ public final class PingTranscript {
         PathReply path = probe.path().withoutRoundTrip();
         if (!probe.answered()) {
             lines.add("no reply from " + probe.node() + ": "
-                    + (path.equals(PathReply.NONE) ? "there is no path" : PathText.withAddress(path)));
+                    + (path.equals(PathReply.NONE)
+                            ? "there is no path"
+                            : "timed out, path " + PathText.withAddress(path)));
             return;
         }
         if (history.path != null && !history.path.equals(path)) {

@@ -35,7 +35,7 @@ class PingTranscriptTest {
                 no reply from laptop: there is no path
                 reply from laptop in 120ms: relayed by host1 (192.0.2.1:4789)
                 reply from laptop in 28.1ms: relayed by host1 (192.0.2.1:4789)
-                no reply from laptop: relayed by host1 (192.0.2.1:4789)
+                no reply from laptop: timed out, path relayed by host1 (192.0.2.1:4789)
                 path to laptop changed from relayed by host1 (192.0.2.1:4789) to punched (203.0.113.7:61000)
                 reply from laptop in 1.50ms: punched (203.0.113.7:61000)
                 laptop: 3 of 5 answered, min 1.50ms, average 50.0ms, max 120ms

@@ -22,12 +22,20 @@ final class Diagnosis {
         this.reachability = reachability;
     }
 
-    /** Returns the findings, faults first. */
-    static List<Finding> of(Reachability reachability, List<PeerStatus> peers, List<PathStatus> paths) {
+    /**
+     * Returns the findings, faults first.
+     *
+     * @param isFresh whether a member has just dialed the node; if not, the results per port are from an earlier check
+     */
+    static List<Finding> of(
+            Reachability reachability, boolean isFresh, List<PeerStatus> peers, List<PathStatus> paths) {
         var diagnosis = new Diagnosis(reachability);
         List<PeerStatus> live = peers.stream()
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)
                 .toList();
+        if (!isFresh && reachability.state() != Reachability.State.UNKNOWN) {
+            diagnosis.outdated(live.isEmpty());
+        }
         switch (reachability.state()) {
             case UNKNOWN -> diagnosis.unchecked(live.isEmpty());
             case REACHABLE -> diagnosis.reachable();
@@ -38,6 +46,14 @@ final class Diagnosis {
         return diagnosis.findings.stream()
                 .sorted(Comparator.comparing(finding -> !finding.fault()))
                 .toList();
+    }
+
+    private void outdated(boolean isAlone) {
+        note(
+                "no member has run the check, so the ports and the observed address are from an earlier one",
+                isAlone
+                        ? "start another member, or restore the connection to it"
+                        : "check that a reachable member is up, and try again with a longer --timeout");
     }
 
     private void unchecked(boolean isAlone) {
@@ -60,16 +76,22 @@ final class Diagnosis {
     }
 
     private void outboundOnly() {
-        if (reachability.homes().isEmpty()) {
+        // A node keeps announcing its last home node while it tries to dial it again.
+        if (reachability.homes().isEmpty() || reachability.links().isEmpty()) {
             fault(
                     "this node has no link to a home node, so no member can reach it",
-                    "allow outbound TCP to the gossip port of a reachable member; if only HTTPS is allowed, start"
-                            + " that member with --tls-listen 443, and set HTTPS_PROXY here if a proxy is required");
+                    "check that a reachable member is up, and allow outbound TCP to its gossip port; if only HTTPS is"
+                            + " allowed, start that member with --tls-listen 443, and set HTTPS_PROXY here if a proxy is required");
         } else if (reachability.homes().size() == 1) {
             note(
                     "this node is cut off if its only home node, "
                             + reachability.homes().getFirst() + ", fails",
                     "run a second member that this node can dial");
+        }
+        if (!reachability.ports().isEmpty() && reachability.ports().stream().allMatch(Reachability.Port::isOpen)) {
+            note(
+                    "this node could not be dialed when it joined, but all its ports are open",
+                    "restart it, so that it joins as a reachable node");
         }
         if (!reachability.membersWithoutSupport().isEmpty()) {
             fault("some members cannot reach a node behind NAT", upgrade());
@@ -83,15 +105,15 @@ final class Diagnosis {
                 note(
                         "the NAT uses another port for each destination, so traffic to other nodes behind NAT is usually"
                                 + " relayed",
-                        "turn off port randomization on the router, or " + openPorts());
+                        "turn off port randomization on the router, or forward " + closedPorts()
+                                + " to this host, advertise the public address and restart the node");
             case UNKNOWN, NONE, ENDPOINT_INDEPENDENT -> {}
         }
     }
 
     private void unreachable() {
-        fault(
-                reachability.reason().isEmpty() ? "other nodes cannot dial this node" : reachability.reason(),
-                openPorts());
+        String reason = reachability.reason();
+        fault("other nodes cannot dial this node" + (reason.isEmpty() ? "" : ": " + reason), openPorts());
         if (!reachability.membersWithoutSupport().isEmpty()) {
             fault("this node cannot work behind NAT while some members lack support for that", upgrade());
         }
@@ -117,12 +139,16 @@ final class Diagnosis {
     }
 
     private String openPorts() {
+        return "allow inbound " + closedPorts()
+                + " in the firewall; behind NAT, forward the same ports and advertise the public address";
+    }
+
+    private String closedPorts() {
         String closed = reachability.ports().stream()
                 .filter(port -> !port.isOpen())
                 .map(port -> port.port() + "/" + port.protocol())
                 .collect(Collectors.joining(", "));
-        return "allow inbound " + (closed.isEmpty() ? "traffic to the gossip and data-path ports" : closed)
-                + " in the firewall; behind NAT, forward the same ports and advertise the public address";
+        return closed.isEmpty() ? "traffic for the gossip and data-path ports" : closed;
     }
 
     private String upgrade() {

@@ -78,12 +78,8 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
             throw new BadInput("node " + node.name()
                     + " does not use gossip, so no member can dial it back: add \"gossip\" to its configuration file");
         }
-        Reachability reachability;
-        try {
-            reachability = node.paths().check(timeout);
-        } catch (InterruptedException e) {
-            throw stopping(e);
-        }
+        Optional<Reachability> checked = check(timeout);
+        Reachability reachability = checked.orElseGet(node.paths()::reachability);
         LinkOptions links = node.options().links();
         RelayOptions relay = node.options().relay();
         return new NetcheckReply(
@@ -93,7 +89,19 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
                 node.paths().tlsAddress().map(HostPort::text).orElse(null),
                 proxy(links).orElse(null),
                 new NetcheckReply.Relay(relay.isEnabled(), relay.maxPairs(), relay.bytesPerSecond()),
-                Diagnosis.of(reachability, node.peers().all(), node.paths().all()));
+                Diagnosis.of(
+                        reachability,
+                        checked.isPresent(),
+                        node.peers().all(),
+                        node.paths().all()));
+    }
+
+    private Optional<Reachability> check(Duration timeout) throws IOException {
+        try {
+            return Optional.of(node.paths().check(timeout));
+        } catch (InterruptedException e) {
+            throw stopping(e);
+        }
     }
 
     private static @Nullable Boolean hasUdp(Reachability reachability) {

@@ -8,6 +8,7 @@ import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,12 @@ class DiagnosisTest {
         return text == null ? List.of() : List.of(text.split(" ", -1));
     }
 
+    private static List<Reachability.Link> links(List<String> peers) {
+        return peers.stream()
+                .map(peer -> new Reachability.Link(peer, InetSocketAddress.createUnresolved(peer, 7946), "tcp"))
+                .toList();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             REACHABLE     | NONE                 |     |     | 0 | ''
@@ -27,11 +34,11 @@ class DiagnosisTest {
             UNKNOWN       | UNKNOWN              |     |     | 0 | .*let another node join
             OUTBOUND_ONLY | ENDPOINT_INDEPENDENT | a b |     | 0 | ''
             OUTBOUND_ONLY | ENDPOINT_INDEPENDENT | a   |     | 0 | .*only home node, a,.*second member.*
-            OUTBOUND_ONLY | ENDPOINT_DEPENDENT   | a b |     | 0 | .*usually relayed.*allow inbound 4789/udp in.*
+            OUTBOUND_ONLY | ENDPOINT_DEPENDENT   | a b |     | 0 | .*usually relayed.*forward 4789/udp to this host.*
             OUTBOUND_ONLY | NO_UDP               | a b |     | 0 | UDP is blocked.*allow outbound UDP.*
             OUTBOUND_ONLY | UNKNOWN              |     |     | 1 | .*no link.*--tls-listen 443.*
             OUTBOUND_ONLY | NONE                 | a   | old | 1 | some members.*upgrade old.*only home node.*
-            UNREACHABLE   | UNKNOWN              |     |     | 1 | why: allow inbound 4789/udp in the firewall.*
+            UNREACHABLE   | UNKNOWN              |     |     | 1 | other nodes .*: why: allow inbound 4789/udp in the firewall.*
             UNREACHABLE   | UNKNOWN              |     | a b c d e f g | 2 | .*upgrade a, b, c, d, e and 2 more
             """)
     void onlyWhatPreventsTrafficIsAFault(
@@ -45,7 +52,9 @@ class DiagnosisTest {
                 new Reachability.Port("gossip", "tcp", 7946, true),
                 new Reachability.Port("data path", "udp", 4789, state == Reachability.State.REACHABLE));
         List<Finding> findings = Diagnosis.of(
-                new Reachability(state, "why", null, ports, nat, List.of(), words(homes), List.of(), words(old)),
+                new Reachability(
+                        state, "why", null, ports, nat, List.of(), words(homes), links(words(homes)), words(old)),
+                true,
                 List.of(),
                 List.of());
 
@@ -54,6 +63,35 @@ class DiagnosisTest {
                         .map(each -> each.what() + ": " + each.remedy())
                         .collect(Collectors.joining("; ")))
                 .matches(pattern);
+    }
+
+    private static Reachability outboundOnly(boolean isOpen, List<String> homes, List<String> linked) {
+        return new Reachability(
+                Reachability.State.OUTBOUND_ONLY,
+                "",
+                null,
+                List.of(new Reachability.Port("gossip", "tcp", 7946, isOpen)),
+                Reachability.Nat.NONE,
+                List.of(),
+                homes,
+                links(linked),
+                List.of());
+    }
+
+    @Test
+    void aNodeThatHasLostItsLinksHasAFaultAndAnOutdatedResult() {
+        assertThat(Diagnosis.of(outboundOnly(false, List.of("a"), List.of()), false, List.of(), List.of()))
+                .extracting(each -> each.fault() + ": " + each.what())
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("true: this node has no link"),
+                        second -> assertThat(second).startsWith("false: no member has run the check"));
+    }
+
+    @Test
+    void anOutboundOnlyNodeWhosePortsHaveBeenOpenedIsToldToRestart() {
+        assertThat(Diagnosis.of(outboundOnly(true, words("a b"), words("a b")), true, List.of(), List.of()))
+                .extracting(Finding::remedy)
+                .containsExactly("restart it, so that it joins as a reachable node");
     }
 
     private static PeerStatus peer(String name, PeerStatus.State state, PeerPath.State packets) {
@@ -68,6 +106,7 @@ class DiagnosisTest {
     void aLivePeerWithoutAWorkingPathIsAFault() {
         List<Finding> findings = Diagnosis.of(
                 Reachability.UNKNOWN,
+                false,
                 List.of(
                         peer("blocked", PeerStatus.State.ALIVE, PeerPath.State.BLOCKED),
                         peer("dead", PeerStatus.State.FAILED, PeerPath.State.BLOCKED),
