@@ -28,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An attempt that resolves a host name adds attempts for the name's other addresses.
  *   <li>An attempt that connects adds one with the other protocol, TLS or plain. That is how the dialer finds out what
  *       a port speaks.
+ *   <li>If a port has rejected both protocols, it probably belongs to an older node. The proxy then gets only 3 s to
+ *       open its tunnel, so that one that hangs does not delay an ordinary join.
  * </ol>
  *
  * <p>Each attempt blocks on its own platform thread, and reports to the thread that calls {@link #run}, which owns all
@@ -48,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class DialRace {
     private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CONNECTED_STAGGER_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TUNNEL_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int MAX_ADDRESSES_PER_NAME = 4;
 
     private final LinkDialer dialer;
@@ -57,6 +61,8 @@ final class DialRace {
     private final BlockingQueue<Runnable> reports = new LinkedTransferQueue<>();
     private final Map<String, LinkException> failures = new LinkedHashMap<>();
     private long nextStartNanos;
+    private boolean hasRejectedBoth;
+    private long rejectedNanos;
     private @Nullable Winner winner;
 
     /** A blocking connection on which the service has been granted. */
@@ -70,12 +76,16 @@ final class DialRace {
 
     Winner run(Duration timeout) throws LinkException, InterruptedException {
         long now = dialer.nanoTime();
-        long deadline = now + timeout.toNanos();
+        long start = now;
         nextStartNanos = now;
         try {
             while (winner == null) {
+                long allowed = awaitsOnlyTunnels()
+                        ? Math.min(timeout.toNanos(), rejectedNanos - start + TUNNEL_GRACE_NANOS)
+                        : timeout.toNanos();
+                long deadline = start + allowed;
                 if (now - deadline >= 0 || (running.isEmpty() && waiting.isEmpty())) {
-                    throw failure(timeout);
+                    throw failure(Duration.ofNanos(allowed));
                 }
                 if (!waiting.isEmpty() && now - nextStartNanos >= 0) {
                     nextStartNanos = now + STAGGER_NANOS;
@@ -92,6 +102,13 @@ final class DialRace {
         } finally {
             running.forEach(Attempt::cancel);
         }
+    }
+
+    private boolean awaitsOnlyTunnels() {
+        return hasRejectedBoth
+                && Stream.concat(running.stream(), waiting.stream())
+                        .allMatch(attempt ->
+                                attempt.route.proxy() != null && attempt.isFirstProtocol && !attempt.isConnected);
     }
 
     private LinkException failure(Duration timeout) {
@@ -205,6 +222,10 @@ final class DialRace {
                 waiting.remove(alternative);
                 failure = LinkDialer.refusal(refused, "");
             } else if (isConnected) {
+                if (route.proxy() == null) {
+                    hasRejectedBoth |= !isFirstProtocol;
+                    rejectedNanos = dialer.nanoTime();
+                }
                 failure = new LinkException(
                         Reason.UNSUPPORTED,
                         "the port is open but does not accept links: it belongs to another program, or to a node that"

@@ -129,6 +129,17 @@ class LinkDialerTest {
     }
 
     @Test
+    void aSilentProxyDoesNotDelayTheResultForAnOlderNode() throws Exception {
+        HttpProxy silent = HttpProxy.parse(resources.server(_ -> {}).toString(), "");
+        var identity = new Links.Identity("a", "", KeyRing.of(key(1)));
+        LinkedMember a = resources.add(new LinkedMember(identity, silent, LIMITS));
+
+        var dial = a.links.dial(List.of(resources.server(Socket::close)), null, Duration.ofHours(1));
+        await(dial::isDone);
+        assertThat(failureOf(dial).reason()).isEqualTo(Reason.UNSUPPORTED);
+    }
+
+    @Test
     void aLinkThroughAProxyKnowsTheAddressOfItsMember() throws Exception {
         LinkedMember b = member("b");
         HostPort proxy = resources.server(client -> {
