@@ -94,6 +94,21 @@ class DetourSimulationTest {
         assertThat(cluster.declaredDead).isEmpty();
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aDetourDoesNotKeepADeadMemberAlive(long seed) {
+        RoutedCluster cluster = ordinaryCluster(seed, 3);
+        cluster.wall(cluster.node(2), cluster.node(3));
+        cluster.run(ofSeconds(10));
+
+        cluster.node(3).powerOff();
+
+        cluster.await("the failure", ofSeconds(12), () -> cluster.node(2).member(cluster.node(3)) == null);
+        cluster.run(ofSeconds(30));
+        assertThat(envelopesDuring(cluster, ofSeconds(30))).isZero();
+        assertThat(cluster.declaredDead).containsExactly("n3");
+    }
+
     @Test
     void aLinkOnDemandCarriesGossipAndIsClosedWhenIdle() {
         RoutedCluster cluster = ordinaryCluster(1, 2);

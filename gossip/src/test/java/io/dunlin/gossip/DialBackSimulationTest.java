@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.RoutedCluster.Node;
 import io.dunlin.gossip.routing.Reachability;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -94,6 +95,138 @@ class DialBackSimulationTest {
         awaitJoin(cluster, node);
 
         assertThat(node.state()).isEqualTo(REACHABLE);
+    }
+
+    @Test
+    void lostConnectionAttemptsDoNotMakeAMemberOutboundOnly() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        cluster.node(1).spec.callsToLose = 5;
+        Node node = cluster.ordinary(2, 1);
+
+        awaitJoin(cluster, node);
+
+        assertThat(node.routing.reachability())
+                .extracting(Reachability::state, Reachability::gossipTcp)
+                .containsExactly(REACHABLE, OPEN);
+    }
+
+    @Test
+    void aSeedThatIsOutOfCallsNeitherBlamesNorDelaysTheJoiner() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        cluster.node(1).spec.isOutOfCalls = true;
+        Node node = cluster.ordinary(2, 1);
+        Node behindNat = cluster.behindNat(3, 1);
+
+        assertThat(awaitJoin(cluster, node)).isLessThan(ofMillis(10).plusNanos(14 * cluster.latency));
+        awaitJoin(cluster, behindNat);
+
+        assertThat(node.routing.reachability())
+                .extracting(Reachability::state, Reachability::gossipTcp)
+                .containsExactly(REACHABLE, Reachability.Port.UNTESTED);
+        assertThat(behindNat.state()).isEqualTo(OUTBOUND_ONLY);
+    }
+
+    @Test
+    void aCrowdBehindNatDoesNotDelayAnOrdinaryJoin() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        for (int number = 10; number < 50; number++) {
+            cluster.behindNat(number, 1);
+        }
+        cluster.run(ofMillis(200));
+        Node node = cluster.ordinary(2, 1);
+
+        assertThat(awaitJoin(cluster, node)).isLessThan(ofMillis(10).plusNanos(14 * cluster.latency));
+        assertThat(node.state()).isEqualTo(REACHABLE);
+    }
+
+    @Test
+    void aForwardedAddressGetsTheFullTimeEvenIfLinksComeFromAnother() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        Node node = cluster.start(
+                2,
+                spec -> {
+                    spec.ownAddress = InetAddress.ofLiteral("192.168.0.2");
+                    spec.hasSourceNat = true;
+                    spec.isFirewalled = true;
+                },
+                1);
+        cluster.run(ofSeconds(1));
+        node.spec.isFirewalled = false;
+
+        awaitJoin(cluster, node);
+
+        assertThat(node.state()).isEqualTo(REACHABLE);
+    }
+
+    @Test
+    void aBusySeedIsAskedAgainAndFinallyJoinedWithoutACheck() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        cluster.node(1).spec.linksToRefuse = 3;
+        Node behindNat = cluster.behindNat(2, 1);
+        awaitJoin(cluster, behindNat);
+        assertThat(behindNat.state()).isEqualTo(OUTBOUND_ONLY);
+
+        cluster.node(1).spec.linksToRefuse = 1000;
+        assertThat(awaitJoin(cluster, cluster.ordinary(3, 1))).isLessThan(ofSeconds(2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void membersThatFailEachOthersChecksAtOnceLeaveOneOrdinary(long seed) {
+        var cluster = new RoutedCluster(seed);
+        int size = 2 + (int) (seed % 2);
+        for (int number = 1; number <= size; number++) {
+            cluster.start(number, spec -> spec.blocksDataPath = true);
+        }
+        for (Node node : cluster.running()) {
+            node.protocol.join(List.of(SimulatedNetwork.address(node.number % size + 1)), _ -> {});
+        }
+
+        cluster.converge(ofSeconds(20));
+
+        assertThat(cluster.running()).extracting(Node::state).contains(UNREACHABLE);
+        cluster.assertAllTalk();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void membersThatShareOneListOfSeedsAreAllOrdinaryWheneverTheyStart(long seed) {
+        var cluster = new RoutedCluster(seed);
+        for (int number = 1; number <= 3; number++) {
+            cluster.ordinary(number, 1, 2, 3);
+            cluster.run(ofMillis(List.of(0, 10, 1000, 20_000).get((int) (seed % 4))));
+        }
+
+        cluster.converge(ofSeconds(2));
+        cluster.run(ofSeconds(20));
+
+        for (Node node : cluster.running()) {
+            assertThat(node.state()).isEqualTo(REACHABLE);
+            assertThat(node.links.openLinks()).isZero();
+        }
+    }
+
+    @Test
+    void anUnreachableMemberNoticesWhenItsPortsAreOpened() {
+        RoutedCluster cluster = ordinaryCluster(1, 3);
+        Node node = cluster.start(
+                4,
+                spec -> {
+                    spec.blocksDataPath = true;
+                    spec.isPinned = true;
+                },
+                1);
+        cluster.await("the result", ofSeconds(5), () -> node.state() == UNREACHABLE);
+        Reachability first = node.routing.reachability();
+        cluster.run(ofSeconds(200));
+        assertThat(node.routing.reachability()).isEqualTo(first);
+
+        node.spec.blocksDataPath = false;
+
+        cluster.await("the new result", ofSeconds(35), () -> node.state() == REACHABLE);
+        int dials = node.dials;
+        cluster.run(ofSeconds(100));
+        assertThat(node.dials).isEqualTo(dials);
     }
 
     @Test

@@ -69,6 +69,23 @@ final class RoutedCluster {
         boolean onlyLinkPort;
         boolean isPinned;
         boolean relays = true;
+
+        /** The host's own address, if it advertises a forwarded one. */
+        @Nullable
+        InetAddress ownAddress;
+
+        /** Whether its links come from another address, although it can be dialed. */
+        boolean hasSourceNat;
+
+        /** Whether its sockets refuse to start calls, as at their limit. */
+        boolean isOutOfCalls;
+
+        /** The number of its next calls that get no response, as if their SYN segments were lost. */
+        int callsToLose;
+
+        /** The number of links that it still refuses as busy. */
+        int linksToRefuse;
+
         List<HostPort> extraSeeds = List.of();
     }
 
@@ -209,13 +226,20 @@ final class RoutedCluster {
 
         @Override
         public void send(InetSocketAddress to, byte[] packet) {
+            node.destinations.add(to);
             node.host.send(filter(to), packet);
         }
 
         @Override
         public void call(
                 InetSocketAddress to, byte[] request, boolean wantsReply, long timeout, Consumer<CallResult> done) {
-            node.host.call(filter(to), request, wantsReply, timeout, done);
+            node.destinations.add(to);
+            if (node.spec.isOutOfCalls) {
+                node.host.execute(() -> done.accept(new CallResult.Failed("too many concurrent calls")));
+            } else {
+                node.host.call(
+                        node.spec.callsToLose-- > 0 ? NAT_ADDRESS : filter(to), request, wantsReply, timeout, done);
+            }
         }
 
         @Override
@@ -237,6 +261,7 @@ final class RoutedCluster {
         final Bytes row = Bytes.utf8("started at " + time.now());
         final List<String> received = new ArrayList<>();
         final Set<String> linkedPeers = new HashSet<>();
+        final Set<InetSocketAddress> destinations = new HashSet<>();
         final KeyRing ring = KeyRing.of(new byte[16]);
         Protocol.@Nullable JoinResult joined;
         int dials;
@@ -320,6 +345,7 @@ final class RoutedCluster {
 
         @Override
         public boolean sendDialBack(InetSocketAddress address, byte[] token) {
+            destinations.add(address);
             Node to = at(address.getAddress());
             if (to != null && admits(this, to) && !to.spec.blocksDataPath) {
                 time.after(latency, () -> to.routing.dialBackReceived(token));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.gossip.RoutedCluster.Node;
 import io.dunlin.gossip.envelope.Envelope;
+import io.dunlin.gossip.envelope.LinkMessage;
 import io.dunlin.gossip.envelope.LinkMessageCodec;
 import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.envelope.PortFrame;
@@ -14,9 +15,11 @@ import io.dunlin.gossip.envelope.PortFrameCodec;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Sends envelopes that no correct member would, past the authentication, to a running cluster. */
@@ -115,13 +118,68 @@ class RouterFuzzTest {
         assertCounted("FORMER_ADDRESS", () -> toGossipPort(node, "n2", packet("n2", "n1", standIn, 3)));
     }
 
-    @Test
-    void aFloodOnALinkIsCutOffAtTheMemoryLimit() {
-        start();
-        Link link = cluster.node(3).routing.links().stream()
+    private Link linkToFirst(int number) {
+        return cluster.node(number).routing.links().stream()
                 .filter(each -> each.peer().equals("n1"))
                 .findAny()
                 .orElseThrow();
+    }
+
+    @Test
+    void aNeighborThatForwardsNothingSpeaksOnlyForItself() {
+        start();
+        byte[] forged = LinkMessageCodec.encode(packet("n2", "n1", Envelope.Target.ORDINARY, 3));
+
+        assertCounted("NOT_BETWEEN_MEMBERS", () -> linkToFirst(3).send(forged));
+        assertCounted(
+                "NOT_BETWEEN_MEMBERS",
+                () -> toGossipPort(cluster.node(1), "n2", packet("n2", "n1", Envelope.Target.LINK_PEER, 3)));
+    }
+
+    @Test
+    void aReplayedCallIsNotForwardedAgain() {
+        start();
+        var call = new Envelope(
+                Envelope.Type.CALL,
+                NodeIds.of("n3"),
+                true,
+                NodeIds.of("n2"),
+                Envelope.Target.ORDINARY,
+                0,
+                0,
+                3,
+                Bytes.wrap(new byte[5000]));
+        var forwarded = new AtomicInteger();
+        cluster.network.setTap((_, _, bytes) -> forwarded.addAndGet(bytes.length > 5000 ? 1 : 0));
+
+        for (int i = 0; i < 3; i++) {
+            toGossipPort(cluster.node(1), "n3", call);
+        }
+
+        assertThat(forwarded).hasValue(1);
+    }
+
+    @Test
+    void aStrangerCannotHaveTokensSentToLoopbackOrLinkLocalAddresses() {
+        cluster.hasKey = false;
+        Node node = cluster.ordinary(1);
+        var dial = cluster.ordinary(2).links.dial(List.of(new HostPort("10.0.0.1", 7946)), null, ofSeconds(1));
+        cluster.run(ofSeconds(1));
+
+        for (String host : List.of("127.0.0.9", "169.254.7.9", "10.0.0.9")) {
+            InetSocketAddress address = new HostPort(host, 7946).address();
+            var request = new LinkMessage.CheckRequest(Bytes.wrap(new byte[16]), 7, address, address);
+            var _ = dial.resultNow().send(LinkMessageCodec.encode(request));
+        }
+        cluster.run(ofSeconds(1));
+
+        assertThat(node.destinations).containsExactly(new HostPort("10.0.0.9", 7946).address());
+    }
+
+    @Test
+    void aFloodOnALinkIsCutOffAtTheMemoryLimit() {
+        start();
+        Link link = linkToFirst(3);
 
         assertCounted("ROUTING_OVERLOADED", () -> {
             for (int i = 0; i < 3; i++) {

@@ -1,17 +1,23 @@
 package io.dunlin.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.routing.Reachability;
 import io.dunlin.gossip.routing.Routing;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +76,59 @@ class RoutingLoopbackTest {
         other.await("message hello");
         assertThat(routing(hidden).recheck().get().gossipUdp()).isEqualTo(Reachability.Port.BLOCKED);
         assertThat(routing(hidden).homesOf("hidden")).containsExactly("seed", "other");
+    }
+
+    @Test
+    void aMemberThatIsItsOwnSeedStaysOrdinaryAndCanBeJoined() throws Exception {
+        JavaMember first = routed("first", config -> config);
+
+        Gossip.Joined joined = first.gossip()
+                .join(List.of(new HostPort(
+                        "127.0.0.1", first.gossip().local().address().getPort())))
+                .get();
+        routed("second", config -> config.join(first.address())).await("joined first");
+        first.await("joined second");
+
+        assertThat(joined).isEqualTo(new Gossip.Joined(1, List.of()));
+        assertThat(routing(first).recheck().get().state()).isEqualTo(Reachability.State.REACHABLE);
+    }
+
+    @Test
+    void closingDuringADialLeavesNoThreadOrSocket() throws Exception {
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        var silentSeed = new ServerSocket(0, 50, loopback);
+        started.push(silentSeed);
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        JavaMember member = routed("closing", config -> config.join("127.0.0.1:" + silentSeed.getLocalPort()));
+        try (Socket dial = silentSeed.accept()) {
+            List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread ->
+                            !before.contains(thread) && thread.getName().startsWith("dunlin-"))
+                    .toList();
+            assertThat(threads).extracting(Thread::getName).contains("dunlin-links-closing", "dunlin-link-dial");
+
+            member.close();
+
+            for (Thread thread : threads) {
+                // The dial would end by itself after eight seconds.
+                assertThat(thread.join(Duration.ofSeconds(5)))
+                        .as(thread.getName())
+                        .isTrue();
+            }
+            var _ = dial.getInputStream().readAllBytes();
+        }
+        assertThat(routing(member).recheck().get()).isEqualTo(Reachability.UNKNOWN);
+    }
+
+    @Test
+    void aStartThatFailsLeavesNoThread() throws Exception {
+        JavaMember holder = routed("holder", config -> config);
+
+        assertThatThrownBy(() -> routed("latecomer", config -> config.listen(holder.address())))
+                .isInstanceOf(BindException.class);
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().endsWith("-latecomer"));
     }
 
     @Test

@@ -65,6 +65,8 @@ final class SimulatedLinks implements LinkNetwork {
             if (peer.host.isDown() || !peer.spec.isRouted) {
                 var reason = peer.host.isDown() ? LinkException.Reason.UNREACHABLE : LinkException.Reason.UNSUPPORTED;
                 cluster.time.after(2 * cluster.latency, () -> fail(result, reason));
+            } else if (peer.spec.linksToRefuse-- > 0) {
+                cluster.time.after(4 * cluster.latency, () -> fail(result, LinkException.Reason.BUSY));
             } else {
                 cluster.time.after(HANDSHAKE_TRIPS * cluster.latency, () -> open(peer, name, result));
             }
@@ -94,7 +96,8 @@ final class SimulatedLinks implements LinkNetwork {
 
     @Override
     public boolean isLocal(InetAddress address) {
-        return address.equals(node.host.address().getAddress());
+        return address.equals(Objects.requireNonNullElse(
+                node.spec.ownAddress, node.host.address().getAddress()));
     }
 
     @Override
@@ -182,7 +185,8 @@ final class SimulatedLinks implements LinkNetwork {
 
         @Override
         public InetSocketAddress remoteAddress() {
-            return other().owner.node.spec.isBehindNat ? RoutedCluster.NAT_ADDRESS : other().localAddress();
+            RoutedCluster.Spec spec = other().owner.node.spec;
+            return spec.isBehindNat || spec.hasSourceNat ? RoutedCluster.NAT_ADDRESS : other().localAddress();
         }
 
         @Override

@@ -46,7 +46,7 @@ public sealed interface LinkMessage
      * @param observed the source address of the link
      * @param dialed the ports to which the token was sent
      * @param undialable the ports at addresses that the sender can never reach, such as those of the other IP version
-     * @param untestable the ports that the sender has no means to test
+     * @param untestable the ports that the sender has no means to test, or no capacity
      * @param membersWithoutSupport up to {@value #MAX_NAMES} live members that do not support routing
      */
     record CheckReport(

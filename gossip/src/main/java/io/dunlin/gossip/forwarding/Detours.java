@@ -72,7 +72,12 @@ final class Detours {
         if (usable.size() < route.detour.size() || isDue(route)) {
             search(id);
         }
-        return usable.isEmpty() ? route.detour : usable;
+        return usable.isEmpty() ? route.detour.stream().filter(this::isSuspect).toList() : usable;
+    }
+
+    private boolean isSuspect(Hop hop) {
+        Peer peer = directory.withId(hop.id());
+        return hop instanceof Hop.GossipPort && peer != null && peer.state() == State.SUSPECT;
     }
 
     private boolean isDue(Route route) {
@@ -109,6 +114,9 @@ final class Detours {
 
     /** Handles an envelope from an ordinary member, which would not have sent one if it reached this member directly. */
     void arrived(long source, Hop from) {
+        if (from.equals(new Hop.GossipPort(source))) {
+            return; // A call that began on a detour is repeated directly once the detour has ended.
+        }
         Route before = routes.get(source);
         // The peer keeps its detour for a moment after this member has found that direct contact works again.
         if (before == null || before.detour.isEmpty() && (before.search != null || isDue(before))) {

@@ -27,7 +27,10 @@ public final class Directory {
     private final long localId;
     private final Map<String, Peer> byName = new ConcurrentHashMap<>();
     private final Map<Long, Peer> byId = new ConcurrentHashMap<>();
-    private final Map<InetSocketAddress, Peer> byAddress = new HashMap<>();
+
+    /** The members at each address, the most recently updated one last. A new member may take over an old one's. */
+    private final Map<InetSocketAddress, List<Peer>> byAddress = new HashMap<>();
+
     private final Set<String> withoutSupport = new TreeSet<>();
     private final Set<String> departed = new HashSet<>();
     private boolean isOutboundOnly;
@@ -108,16 +111,19 @@ public final class Directory {
         byName.put(name, peer);
         byId.put(id, peer);
         if (before != null) {
-            byAddress.remove(before.address(), before);
+            removeAddress(before);
         }
-        // A departed member must not displace the one that has taken over its address.
-        byAddress.merge(peer.address(), peer, (other, _) -> peer.state() == State.ALIVE ? peer : other);
+        byAddress.computeIfAbsent(peer.address(), _ -> new ArrayList<>(1)).add(peer);
         include(departed, name, !peer.isLive());
         include(withoutSupport, name, peer.isLive() && peer.announcement() == null && !name.equals(localName));
         if (name.equals(localName)) {
             isOutboundOnly = peer.isOutboundOnly();
         }
         return !Objects.equals(before == null ? null : before.announcement(), peer.announcement());
+    }
+
+    private void removeAddress(Peer peer) {
+        byAddress.computeIfPresent(peer.address(), (_, peers) -> peers.remove(peer) && peers.isEmpty() ? null : peers);
     }
 
     private static void include(Set<String> set, String name, boolean isIncluded) {
@@ -135,7 +141,7 @@ public final class Directory {
                 departed.remove(name);
                 Peer peer = Objects.requireNonNull(byName.remove(name));
                 byId.remove(peer.id(), peer);
-                byAddress.remove(peer.address(), peer);
+                removeAddress(peer);
             }
         }
     }
@@ -148,8 +154,19 @@ public final class Directory {
         return byId.get(id);
     }
 
+    /** Returns the member that is the most likely to be listening at an address, or null if none has it. */
     public @Nullable Peer at(InetSocketAddress address) {
-        return byAddress.get(address);
+        Peer best = null;
+        for (Peer peer : byAddress.getOrDefault(address, List.of())) {
+            if (best == null || liveness(peer) >= liveness(best)) {
+                best = peer;
+            }
+        }
+        return best;
+    }
+
+    private static int liveness(Peer peer) {
+        return peer.state() == State.ALIVE ? 2 : peer.isLive() ? 1 : 0;
     }
 
     /** Returns whether no other member is alive or suspect. */

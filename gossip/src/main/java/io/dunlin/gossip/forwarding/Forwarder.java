@@ -111,19 +111,35 @@ final class Forwarder {
     }
 
     void receive(Envelope envelope, Hop from) {
-        if (takesAllRoutes(envelope) && !isNew(seenCopies, envelope, envelope.attempt())) {
+        boolean isForThisMember = envelope.destination() == directory.localId();
+        if (!mayComeFrom(envelope, from) || !isForThisMember && !isBetweenMembers(envelope, from)) {
+            drops.count(RoutingDrop.NOT_BETWEEN_MEMBERS);
             return;
         }
-        if (envelope.destination() == directory.localId()) {
+        // The copies of a probe test different routes. Any other copy is redundant, or has been replayed.
+        if (!envelope.type().isProbe() && !isNew(seenCopies, envelope, envelope.attempt())) {
+            return;
+        }
+        if (isForThisMember) {
             deliver(envelope, from);
-        } else if (!isBetweenMembers(envelope, from)) {
-            drops.count(RoutingDrop.NOT_BETWEEN_MEMBERS);
         } else if (envelope.hopsLeft() == 0 || envelope.target() == Target.LINK_PEER || directory.isOutboundOnly()) {
             drops.count(RoutingDrop.NO_ROUTE);
         } else {
             routes.learn(envelope, from);
             var _ = route(envelope.forwarded(), from);
         }
+    }
+
+    /**
+     * Returns whether a neighbor may pass on an envelope. One that is joining or outbound-only forwards nothing, so it
+     * speaks only for itself, under the name that it gave for the link.
+     */
+    private static boolean mayComeFrom(Envelope envelope, Hop from) {
+        if (!(from instanceof PeerLink link)) {
+            return envelope.target() != Target.LINK_PEER;
+        }
+        boolean forwards = link.role() == PeerLink.Role.HOME || link.role() == PeerLink.Role.ON_DEMAND;
+        return envelope.source() == link.id() || forwards && envelope.target() != Target.LINK_PEER;
     }
 
     private static boolean isNew(RecentMap<Identity, Boolean> seen, Envelope envelope, int attempt) {

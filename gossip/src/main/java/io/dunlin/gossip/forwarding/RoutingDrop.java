@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public enum RoutingDrop {
     /** No link, home node or detour leads to the destination, or the hop limit was reached. */
     NO_ROUTE,
-    /** An envelope was not forwarded, because its source, sender or destination is not a member. */
+    /** An envelope to be forwarded involves a non-member, or its sender may not speak for its source. */
     NOT_BETWEEN_MEMBERS,
     /** A message was for an address that this member does not advertise. */
     FORMER_ADDRESS,

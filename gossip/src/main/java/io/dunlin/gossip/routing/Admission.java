@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * address that does not work.
  * <ol>
  *   <li>Each join dials a link to its seed. If no link comes about quickly, the extra seeds are dialed too.
- *   <li>A seed that listens but accepts no link, such as a released node, is joined in the ordinary way. If nothing
- *       listens, the join fails, and its next attempt starts here again.
+ *   <li>A seed that listens but accepts no link, such as a released node, is joined in the ordinary way, and so
+ *       is one that stays busy. If nothing listens, the join fails, and its next attempt starts here again.
  *   <li>The first link runs the {@link DialBackCheck}. An outbound-only seed names its home nodes, which are dialed.
  *   <li>If a port is blocked and all members support it, the member moves to its stand-in address, and the link's peer
  *       becomes its first home node.
@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
     private static final long EXTRA_SEEDS_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_EXTRA_SEEDS = 8;
+    private static final int MAX_BUSY_RETRIES = 4;
+    private static final long BUSY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final ForwardingContext context;
     private final Directory directory;
@@ -75,6 +77,8 @@ final class Admission {
         @Nullable
         String error;
 
+        int retries;
+
         Join(InetSocketAddress seed, Consumer<InetSocketAddress> proceed, Consumer<String> fail) {
             this.seed = seed;
             this.proceed = proceed;
@@ -114,7 +118,7 @@ final class Admission {
             proceed.accept(seed);
         } else {
             waiting.add(join);
-            dials.dial(List.of(Directory.hostPort(seed)), null, result -> seedDialed(join, result));
+            dialSeed(join);
             if (otherDials == 0 && !options.extraSeeds().get().isEmpty()) {
                 otherDials++;
                 context.clock().schedule(EXTRA_SEEDS_DELAY_NANOS, this::dialExtraSeeds);
@@ -129,7 +133,7 @@ final class Admission {
             release(null);
         }
         if (isDecided && hasSeeds) {
-            checks.checkIfUnknown();
+            checks.checkIfDue();
         }
     }
 
@@ -153,14 +157,25 @@ final class Admission {
         });
     }
 
+    private void dialSeed(Join join) {
+        if (waiting.contains(join)) {
+            dials.dial(List.of(Directory.hostPort(join.seed)), null, result -> seedDialed(join, result));
+        }
+    }
+
     private void seedDialed(Join join, Dials.Result result) {
         switch (result) {
             case Dials.Connected(PeerLink link) -> {
                 join.link = link;
                 checkers.add(new Checker(link, Origin.SEED));
             }
+            case Dials.Failed failed
+            when failed.listener() == Dials.Listener.BUSY && join.retries < MAX_BUSY_RETRIES -> {
+                join.retries++;
+                context.clock().schedule(BUSY_RETRY_NANOS, () -> dialSeed(join));
+            }
             case Dials.Failed failed -> {
-                if (failed.hasListener() && waiting.remove(join)) {
+                if (failed.listener() != Dials.Listener.NONE && waiting.remove(join)) {
                     join.proceed.accept(join.seed);
                 }
                 join.error = failed.why();
@@ -234,9 +249,8 @@ final class Admission {
     private void decide(Checker checker, Checked checked) {
         isDecided = true;
         PeerLink link = checker.link();
-        boolean isHome = context.links().all().stream().anyMatch(other -> other.role() == PeerLink.Role.CLIENT);
         if (checked.isBlocked()
-                && !isHome
+                && !isNeededAsHome(checked)
                 && checks.withoutSupport(checked.report().membersWithoutSupport())
                         .isEmpty()) {
             membership.moveTo(NodeIds.standIn(directory.localId()));
@@ -248,6 +262,17 @@ final class Admission {
             membership.exchangeWith(link.link().peer());
         }
         release(directory.isOutboundOnly() || checker.origin() != Origin.SEED ? link : null);
+    }
+
+    /**
+     * Returns whether another member has this one as its home node, or may be about to. If members that start together
+     * check each other and all fail, they must not all become outbound-only, so the lower node ID stays ordinary.
+     */
+    private boolean isNeededAsHome(Checked checked) {
+        return context.links().all().stream()
+                .filter(link -> !link.link().isDialed())
+                .anyMatch(link -> link.role() == PeerLink.Role.CLIENT
+                        || !checked.isTranslated() && link.id() > directory.localId());
     }
 
     /**

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * the ports that have not received it yet, and waits for the report. The check ends as soon as every port has.
  *
  * <p>A port counts as blocked only after a number of rounds. Each round passes through both members' protocol threads,
- * so a pause of either one cannot fail the check. If the link's source address was translated and no token at all has
- * arrived, the member is behind NAT, and a few rounds suffice. Otherwise the check goes on for three seconds.
+ * so a pause of either one cannot fail the check. If the member advertises an address of its host, the link's source
+ * address was translated, and no token at all has arrived, the member is behind NAT, and a few rounds suffice. Otherwise
+ * the check goes on for three seconds.
  */
 final class DialBackCheck {
     private static final int QUICK_ROUNDS = 3;
@@ -43,10 +44,12 @@ final class DialBackCheck {
     private Clock.Timer timer = () -> {};
     private boolean awaitsReport;
     private boolean isTranslated;
+    private boolean expectsNat;
     private boolean isDone;
     private long roundNanos;
     private int rounds;
     private int dialed;
+    private int untestable;
     private int arrived;
 
     /** How a check ended. */
@@ -93,7 +96,7 @@ final class DialBackCheck {
     }
 
     private int missing() {
-        return request.ports() & ~arrived & ~(report == null ? 0 : report.untestable());
+        return request.ports() & ~arrived & ~untestable;
     }
 
     void reported(CheckReport latest) {
@@ -104,9 +107,12 @@ final class DialBackCheck {
         if (report == null) {
             InetAddress observed = latest.observed().getAddress();
             isTranslated = !observed.equals(request.gossip().getAddress()) && !isLocal.test(observed);
+            // Whoever advertises another address has set up port forwarding, and deserves the full time.
+            expectsNat = isTranslated && isLocal.test(request.gossip().getAddress());
         }
         report = latest;
         dialed |= latest.dialed() | latest.undialable();
+        untestable |= latest.untestable();
         rounds++;
         if (missing() == 0 || (missing() & latest.undialable()) != 0) {
             conclude(latest);
@@ -117,7 +123,7 @@ final class DialBackCheck {
     }
 
     private void endRound(CheckReport latest) {
-        boolean isBehindNat = isTranslated && arrived == 0 && rounds >= QUICK_ROUNDS;
+        boolean isBehindNat = expectsNat && arrived == 0 && rounds >= QUICK_ROUNDS;
         if (isBehindNat || rounds >= MIN_PATIENT_ROUNDS && clock.nanoTime() - startNanos >= PATIENCE_NANOS) {
             conclude(latest);
         } else {

@@ -11,18 +11,24 @@ import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.envelope.PortFrame;
 import io.dunlin.gossip.forwarding.ForwardingContext;
 import io.dunlin.gossip.forwarding.PeerLink;
+import io.dunlin.gossip.transport.Transport.CallResult;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the dial-back check for other members. A request causes at most one token of 16 bytes for each port. In a cluster
- * without a key anyone can send such requests, just as anyone can request an indirect ping to any address.
+ * Runs the dial-back check for other members. A request causes at most one token of 16 bytes for each port. A port that
+ * this member cannot dial for reasons of its own is reported as untestable, so its load never counts against the other.
+ *
+ * <p>In a cluster without a key anyone can send such requests, just as anyone can request an indirect ping. They cannot
+ * direct a token at this host's loopback interface, or at a link-local address other than their own.
  */
 final class DialBackResponder {
     /** Connections to a node behind NAT last until they time out, so they get only a part of the transport's calls. */
@@ -30,21 +36,41 @@ final class DialBackResponder {
 
     private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The delay before another connection is attempted, since TCP itself repeats a lost SYN only after a second. */
+    private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
     private final ForwardingContext context;
     private final Routing.Host host;
     private final InetAddress bound;
+    private final Predicate<InetAddress> isLocal;
 
-    /** The links for which a TCP connection is being attempted. */
-    private final Set<PeerLink> connecting = new HashSet<>();
+    /** The latest connection attempt of each link, while it is pending. */
+    private final Map<PeerLink, Attempt> latest = new HashMap<>();
 
-    DialBackResponder(ForwardingContext context, Routing.Host host, InetAddress bound) {
+    private int connections;
+
+    private static final class Attempt {
+        final long startNanos;
+        boolean hasFailed;
+
+        Attempt(long startNanos) {
+            this.startNanos = startNanos;
+        }
+    }
+
+    DialBackResponder(ForwardingContext context, Routing.Host host, InetAddress bound, Predicate<InetAddress> isLocal) {
         this.context = context;
         this.host = host;
         this.bound = bound;
+        this.isLocal = isLocal;
     }
 
     void handle(PeerLink link, CheckRequest request) {
-        var _ = link.send(context.directory().isOutboundOnly() ? referral() : dial(link, request));
+        if (context.directory().isOutboundOnly()) {
+            var _ = link.send(referral());
+        } else {
+            dial(link, request);
+        }
     }
 
     private Referral referral() {
@@ -56,38 +82,73 @@ final class DialBackResponder {
                 .toList());
     }
 
-    private CheckReport dial(PeerLink link, CheckRequest request) {
-        int ports = request.ports();
+    private void dial(PeerLink link, CheckRequest request) {
         InetSocketAddress gossip = request.gossip();
         InetSocketAddress dataPath = request.dataPath();
-        int undialable = isUnicast(gossip) && hasOwnIpVersion(gossip) ? 0 : GOSSIP_TCP | GOSSIP_UDP;
-        int dialed = 0;
-        int untestable = 0;
+        int undialable = isDialable(link, gossip) && hasOwnIpVersion(gossip) ? 0 : GOSSIP_TCP | GOSSIP_UDP;
+        int wanted = request.ports() & ~undialable;
+        int ports = isPermitted(link, gossip) ? wanted : wanted & DATA_PATH;
         byte[] token = context.frames().encode(new PortFrame.DialBack(request.token()));
-        if ((ports & ~undialable & GOSSIP_UDP) != 0) {
+        if ((ports & GOSSIP_UDP) != 0) {
             context.sockets().send(gossip, token);
-            dialed |= GOSSIP_UDP;
         }
-        if ((ports & ~undialable & GOSSIP_TCP) != 0 && connecting.size() < MAX_CONNECTIONS && connecting.add(link)) {
-            context.sockets().call(gossip, token, false, CONNECT_TIMEOUT_NANOS, _ -> connecting.remove(link));
-            dialed |= GOSSIP_TCP;
+        Attempt attempt = (ports & GOSSIP_TCP) == 0 ? null : connect(link, gossip, token);
+        boolean isDataPathDialed = (ports & DATA_PATH) != 0
+                && dataPath != null
+                && isDialable(link, dataPath)
+                && isPermitted(link, dataPath)
+                && host.sendDialBack(dataPath, request.token().array());
+        // An attempt that has failed by the next task never left this host, which may be out of calls or descriptors.
+        context.clock().execute(() -> {
+            int dialed = (ports & GOSSIP_UDP)
+                    | (attempt == null || attempt.hasFailed ? 0 : GOSSIP_TCP)
+                    | (isDataPathDialed ? DATA_PATH : 0);
+            var _ = link.send(new CheckReport(
+                    link.link().remoteAddress(), dialed, undialable, wanted & ~dialed, withoutSupport(link)));
+        });
+    }
+
+    /** Returns the attempt that is to deliver the token over TCP, or null if there are too many. */
+    private @Nullable Attempt connect(PeerLink link, InetSocketAddress address, byte[] token) {
+        long now = context.clock().nanoTime();
+        Attempt pending = latest.get(link);
+        // Repeated attempts leave half of the connections to the first attempts of other checks.
+        if (pending == null
+                ? connections >= MAX_CONNECTIONS
+                : connections >= MAX_CONNECTIONS / 2 || now - pending.startNanos < RECONNECT_NANOS) {
+            return pending;
         }
-        if ((ports & DATA_PATH) != 0) {
-            if (dataPath != null
-                    && isUnicast(dataPath)
-                    && host.sendDialBack(dataPath, request.token().array())) {
-                dialed |= DATA_PATH;
-            } else {
-                untestable = DATA_PATH;
-            }
-        }
-        // The table may still list the requester as it was before an upgrade.
-        List<String> withoutSupport = context.directory()
+        var attempt = new Attempt(now);
+        latest.put(link, attempt);
+        connections++;
+        context.sockets().call(address, token, false, CONNECT_TIMEOUT_NANOS, result -> {
+            attempt.hasFailed = result instanceof CallResult.Failed;
+            latest.remove(link, attempt);
+            connections--;
+        });
+        return attempt;
+    }
+
+    /** The table may still list the requester as it was before an upgrade, so the requester is left out. */
+    private List<String> withoutSupport(PeerLink requester) {
+        return context.directory()
                 .withoutSupport()
-                .filter(name -> !name.equals(link.link().peer()))
+                .filter(name -> !name.equals(requester.link().peer()))
                 .limit(CheckReport.MAX_NAMES)
                 .toList();
-        return new CheckReport(link.link().remoteAddress(), dialed, undialable, untestable, withoutSupport);
+    }
+
+    /** A loopback address can be the requester's only if the requester runs on this host. */
+    private boolean isDialable(PeerLink link, InetSocketAddress address) {
+        return isUnicast(address)
+                && (!address.getAddress().isLoopbackAddress()
+                        || isLocal.test(link.link().remoteAddress().getAddress()));
+    }
+
+    private static boolean isPermitted(PeerLink link, InetSocketAddress address) {
+        return link.link().isAuthenticated()
+                || !address.getAddress().isLinkLocalAddress()
+                || address.getAddress().equals(link.link().remoteAddress().getAddress());
     }
 
     private static boolean isUnicast(InetSocketAddress address) {

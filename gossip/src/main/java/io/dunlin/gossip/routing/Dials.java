@@ -22,12 +22,17 @@ final class Dials {
 
     record Connected(PeerLink link) implements Result {}
 
-    /**
-     * No link came about.
-     *
-     * @param hasListener whether something accepted the connection, such as a released node or this member itself
-     */
-    record Failed(boolean hasListener, String why) implements Result {}
+    /** No link came about. */
+    record Failed(Listener listener, String why) implements Result {}
+
+    /** What a failed dial has found at the address. */
+    enum Listener {
+        NONE,
+        /** A member that may accept a link a moment later. */
+        BUSY,
+        /** Something that will not accept the link, such as a released node or this member itself. */
+        UNSUITABLE
+    }
 
     Dials(ForwardingContext context, LinkNetwork network, Duration timeout) {
         this.context = context;
@@ -49,11 +54,11 @@ final class Dials {
     private Result connected(Link link, List<HostPort> addresses) {
         PeerLink open = context.links().find(link);
         if (open == null) {
-            return new Failed(true, "closed by the peer");
+            return new Failed(Listener.BUSY, "closed by the peer");
         }
         if (open.id() == context.directory().localId()) {
             context.links().close(open);
-            return new Failed(true, "the peer has this member's name");
+            return new Failed(Listener.UNSUITABLE, "the peer has this member's name");
         }
         open.dialedAt(addresses);
         return new Connected(open);
@@ -62,7 +67,11 @@ final class Dials {
     private static Result failed(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        boolean isUnreachable = cause instanceof LinkException e && e.reason() == LinkException.Reason.UNREACHABLE;
-        return new Failed(!isUnreachable, String.valueOf(cause.getMessage()));
+        Listener listener = switch (cause) {
+            case LinkException e when e.reason() == LinkException.Reason.UNREACHABLE -> Listener.NONE;
+            case LinkException e when e.reason() == LinkException.Reason.BUSY -> Listener.BUSY;
+            default -> Listener.UNSUITABLE;
+        };
+        return new Failed(listener, String.valueOf(cause.getMessage()));
     }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs this member's dial-back checks, and turns their results into its {@link Reachability}. {@link Admission} starts
  * the check that precedes a join. A member that has joined without one is checked afterwards, only to report the result.
+ * An ordinary member that has failed the check repeats it, so that the report ends when the ports are opened.
  */
 final class ReachabilityChecks {
     private static final PrintableLog LOG = PrintableLog.of(ReachabilityChecks.class.getName());
@@ -45,6 +46,9 @@ final class ReachabilityChecks {
     private final List<Runnable> awaitingRecheck = new ArrayList<>();
     private Reachability current = Reachability.UNKNOWN;
     private long nextAttemptNanos;
+
+    /** The member that found this one unreachable. Another one might be behind the same NAT, and find no fault. */
+    private @Nullable String witness;
 
     ReachabilityChecks(
             ForwardingContext context,
@@ -90,19 +94,21 @@ final class ReachabilityChecks {
         List.copyOf(running).forEach(check -> check.tokenArrived(token, port));
     }
 
-    /** Checks a member that has joined without a check, once another member is able to. */
-    void checkIfUnknown() {
-        if (current.state() != State.UNKNOWN
+    /** Checks a member that has joined without a check, once another member is able to, and one that has failed it. */
+    void checkIfDue() {
+        boolean isUnknown = current.state() == State.UNKNOWN;
+        if (!isUnknown && current.state() != State.UNREACHABLE
                 || !running.isEmpty()
                 || context.directory().isAlone()) {
             return;
         }
-        if (context.directory().hasDialable()) {
-            if (context.clock().nanoTime() - nextAttemptNanos >= 0) {
-                nextAttemptNanos = context.clock().nanoTime() + RETRY_NANOS;
-                recheck(() -> {});
-            }
-        } else if (!withoutSupport(List.of()).isEmpty()) {
+        if (context.clock().nanoTime() - nextAttemptNanos >= 0
+                && context.directory().hasDialable()) {
+            nextAttemptNanos = context.clock().nanoTime() + RETRY_NANOS;
+            recheck(() -> {});
+        } else if (isUnknown
+                && !withoutSupport(List.of()).isEmpty()
+                && !context.directory().hasDialable()) {
             String reason = "no other member supports the dial-back check";
             Port none = Port.UNTESTED;
             set(new Reachability(State.UNKNOWN, null, none, none, none, reason, withoutSupport(List.of())));
@@ -134,7 +140,11 @@ final class ReachabilityChecks {
         if (!homes.isEmpty()) {
             recheckThrough(homes.getFirst().dialedAt(), homes.getFirst().link().peer());
         } else if (!others.isEmpty()) {
-            recheckThrough(others.getFirst().dialAddresses(), others.getFirst().name());
+            Peer checker = others.stream()
+                    .filter(peer -> peer.name().equals(witness))
+                    .findAny()
+                    .orElse(others.getFirst());
+            recheckThrough(checker.dialAddresses(), checker.name());
         } else {
             endRecheck();
         }
@@ -191,6 +201,8 @@ final class ReachabilityChecks {
             state = State.REACHABLE;
             reason = "";
         }
+        witness = state == State.UNREACHABLE ? link.link().peer() : null;
+        nextAttemptNanos = context.clock().nanoTime() + RETRY_NANOS;
         LOG.debug("gossip {}: the dial-back check found this member {}. {}", context.name(), state, reason);
         set(new Reachability(
                 state,
@@ -225,7 +237,9 @@ final class ReachabilityChecks {
         if (link.kind() == Link.Kind.PROXY) {
             cause = "it connects through a proxy";
         } else if (checked.report().undialable() != 0) {
-            cause = "it uses another IP version";
+            cause = advertised.getAddress().isLoopbackAddress()
+                    ? "it advertises a loopback address"
+                    : "it uses another IP version";
         } else if (checked.isTranslated()) {
             cause = "it is behind NAT, and is seen as " + observed;
         } else {

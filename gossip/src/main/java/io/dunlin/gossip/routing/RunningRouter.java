@@ -65,7 +65,7 @@ final class RunningRouter {
         this.membership = membership;
         this.linkAddresses = network.listen(bound, advertised);
         this.dials = new Dials(context, network, DIAL_TIMEOUT);
-        this.responder = new DialBackResponder(context, options.host(), bound.getAddress());
+        this.responder = new DialBackResponder(context, options.host(), bound.getAddress(), network::isLocal);
         this.checks = new ReachabilityChecks(context, options, dials, network::isLocal, advertised, publish);
         this.homes = new HomeNodes(context, options, membership, dials, this::announce);
         this.admission = new Admission(context, options, membership, dials, checks, homes);

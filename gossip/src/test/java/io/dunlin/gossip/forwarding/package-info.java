@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.gossip.forwarding;
+
+import org.jspecify.annotations.NullMarked;
