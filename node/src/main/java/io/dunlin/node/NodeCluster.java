@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops the cluster components of a node: gossip, address allocation, key rotation, data-path probes and NAT traversal.
- * Each runs on its own thread. Thread-safe.
+ * Starts and stops the cluster components of a node: gossip, address allocation, key rotation, data-path probes and
+ * NAT traversal. Each runs on its own thread. Thread-safe.
  */
 final class NodeCluster {
     private final NodeContext context;

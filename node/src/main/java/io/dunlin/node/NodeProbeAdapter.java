@@ -20,9 +20,9 @@ final class NodeProbeAdapter implements PathProber.Node {
     private final NodeTraversal traversal;
 
     NodeProbeAdapter(NodeContext node, ClusterMember member, NodeTraversal traversal) {
-        this.traversal = traversal;
         this.node = node;
         this.member = member;
+        this.traversal = traversal;
     }
 
     @Override
@@ -48,6 +48,12 @@ final class NodeProbeAdapter implements PathProber.Node {
             AnnouncedPeer peer = node.peers().vteps().withPaths(name);
             return !traversal.isOutboundOnly() && (peer == null || peer.isDirect());
         }
+    }
+
+    @Override
+    public boolean hasOtherPath(String name) {
+        PathStatus path = traversal.path(name);
+        return path != null && path.kind() != PathStatus.Kind.DIRECT && path.kind() != PathStatus.Kind.NONE;
     }
 
     @Override

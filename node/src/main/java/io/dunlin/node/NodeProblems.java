@@ -35,10 +35,14 @@ record NodeProblems(
     @Override
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
+        boolean isOutboundOnly = node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY;
         node.peers().all().stream()
                 .filter(peer -> !isRemoved.test(peer.name()))
-                .forEach(peer -> ofPeer(peer).ifPresent(problems::add));
-        if (node.dataPathPort() != node.config().port()) {
+                .forEach(peer -> ofPeer(peer, isOutboundOnly).ifPresent(problems::add));
+        if (isOutboundOnly) {
+            problems.addAll(ofStaticRemotes("cannot reach this node, which is behind NAT or a firewall: static remotes"
+                    + " need a node that can be dialed, so open this node's ports and restart it"));
+        } else if (node.dataPathPort() != node.config().port()) {
             problems.addAll(ofFreePort());
         }
         for (OverlayNetwork network : node.networks()) {
@@ -63,27 +67,20 @@ record NodeProblems(
         return problems;
     }
 
-    private Optional<Problem> ofPeer(PeerStatus peer) {
+    private Optional<Problem> ofPeer(PeerStatus peer, boolean isOutboundOnly) {
         String subject = "node " + peer.name();
         if (peer.state() == PeerStatus.State.FAILED) {
             return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
         }
-        if (peer.path().state() == PeerPath.State.BLOCKED) {
-            boolean isPeerOutboundOnly = node.peers().isOutboundOnly(peer.name());
-            if (isPeerOutboundOnly || node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
-                return Optional.of(
-                        new Problem(
-                                Problem.NODE,
-                                subject,
-                                "no path for workload traffic: " + (isPeerOutboundOnly ? "that" : "this")
-                                        + " node is behind NAT or a firewall, and no member that both nodes reach relays for them"));
-            }
-            return Optional.of(new Problem(
-                    Problem.NODE,
-                    subject,
-                    "gossip gets through, but workload traffic does not: check the UDP port of the data path"));
+        if (peer.path().state() != PeerPath.State.BLOCKED) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        boolean isPeerOutboundOnly = node.peers().isOutboundOnly(peer.name());
+        String detail = isPeerOutboundOnly || isOutboundOnly
+                ? "no path for workload traffic: " + (isPeerOutboundOnly ? "that" : "this")
+                        + " node is behind NAT or a firewall, and no member that both nodes reach relays for them"
+                : "gossip gets through, but workload traffic does not: check the UDP port of the data path";
+        return Optional.of(new Problem(Problem.NODE, subject, detail));
     }
 
     /** Returns the peers that cannot reach this node because its data path listens on a free port. */
@@ -93,15 +90,19 @@ record NodeProblems(
         Stream<Problem> members = outdated.get().stream()
                 .map(name -> new Problem(
                         Problem.NODE, "node " + name, cause + "upgrade that node, or give this node its own address"));
-        Stream<Problem> remotes = node.networks().stream()
+        List<Problem> remotes =
+                ofStaticRemotes(cause + "static remotes do not learn ports, so give this node its own address");
+        return Stream.concat(members, remotes.stream()).toList();
+    }
+
+    /** Returns one problem with the given detail for each VTEP of a static remote. */
+    private List<Problem> ofStaticRemotes(String detail) {
+        return node.networks().stream()
                 .flatMap(network -> network.remotes().stream())
                 .map(remote -> "VTEP " + remote.spec().vtep())
                 .distinct()
-                .map(vtep -> new Problem(
-                        Problem.NODE,
-                        vtep,
-                        cause + "static remotes do not learn ports, so give this node its own address"));
-        return Stream.concat(members, remotes).toList();
+                .map(vtep -> new Problem(Problem.NODE, vtep, detail))
+                .toList();
     }
 
     private static Optional<Problem> ofService(OverlayNetwork network, ServiceStatus service) {

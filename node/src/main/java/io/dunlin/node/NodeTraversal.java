@@ -213,11 +213,11 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
             return List.of();
         }
         if (own.homes().isEmpty()) {
-            return List.of(
-                    new Problem(
-                            Problem.NODE,
-                            "this node",
-                            "it is behind NAT or a firewall, and has no link to any member: check its outgoing TCP connections"));
+            return List.of(new Problem(
+                    Problem.NODE,
+                    "this node",
+                    "it is behind NAT or a firewall, and has no link to any member: check its outgoing TCP"
+                            + " connections"));
         }
         return own.membersWithoutSupport().stream()
                 .map(name -> new Problem(

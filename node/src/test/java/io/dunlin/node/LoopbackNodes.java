@@ -50,7 +50,11 @@ final class LoopbackNodes {
 
     /** Starts a gossiping node. The first node is the seed for later ones. */
     OverlayNode start(NodeConfig config) throws IOException {
-        OverlayNode node = OverlayNode.start(config);
+        return start(config, NodeOptions.DEFAULT);
+    }
+
+    OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
+        OverlayNode node = OverlayNode.start(config, options);
         if (seed.isEmpty()) {
             seed = HostPort.text(Objects.requireNonNull(node.context().member()).address());
         }

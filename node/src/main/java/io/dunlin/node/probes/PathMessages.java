@@ -5,8 +5,11 @@ import io.dunlin.node.peers.MembershipLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Formats the log messages about blocked and recovered paths. A message names the ports that a firewall must allow, so
@@ -25,12 +28,22 @@ final class PathMessages {
         this.standIns = standIns;
     }
 
-    List<String> blocked(List<PeerPaths.Peer> peers) {
-        return format(
-                peers,
+    /**
+     * Returns the warnings for peers whose direct path is blocked.
+     *
+     * @param hasOtherPath tests whether a relay, a link or a punched path reaches the named peer
+     */
+    List<String> blocked(List<PeerPaths.Peer> peers, Predicate<String> hasOtherPath) {
+        Map<Boolean, List<PeerPaths.Peer>> byOtherPath =
+                peers.stream().collect(Collectors.partitioningBy(peer -> hasOtherPath.test(peer.name())));
+        var messages = new ArrayList<String>();
+        byOtherPath.forEach((isReached, group) -> messages.addAll(format(
+                group,
                 "blocked",
-                ", although gossip gets through: workloads cannot reach each other; check the firewalls on and between"
-                        + " these hosts");
+                ", although gossip gets through: "
+                        + (isReached ? "workload traffic takes a slower path" : "workloads cannot reach each other")
+                        + "; check the firewalls on and between these hosts")));
+        return messages;
     }
 
     List<String> recovered(List<PeerPaths.Peer> peers) {

@@ -49,6 +49,9 @@ public final class PathProber implements ProbeStage.Prober {
         /** Returns whether this node and the named one send to each other's advertised addresses, if those are open. */
         boolean isDirect(String name);
 
+        /** Returns whether a relay, a link or a punched path carries the traffic to the named node. */
+        boolean hasOtherPath(String name);
+
         /** Receives the names of the peers that do not respond to probes, whenever they change. Does not block. */
         void onSilent(Set<String> names);
 
@@ -212,7 +215,8 @@ public final class PathProber implements ProbeStage.Prober {
             silent = stillSilent;
             node.onSilent(stillSilent);
         }
-        messages.blocked(current.drainBlocked()).forEach(message -> PEERS.warn("node {}: {}", name, message));
+        messages.blocked(current.drainBlocked(), node::hasOtherPath)
+                .forEach(message -> PEERS.warn("node {}: {}", name, message));
         messages.recovered(current.drainRecovered()).forEach(message -> PEERS.info("node {}: {}", name, message));
     }
 
@@ -232,8 +236,9 @@ public final class PathProber implements ProbeStage.Prober {
         if (isComplete && rows.equals(seen)) {
             return;
         }
+        // The node processes a changed row on another thread, so what it reports now may still describe the old row.
+        isComplete = rows.equals(seen);
         seen = rows;
-        isComplete = true;
         var peers = new ArrayList<PeerPaths.Peer>();
         for (Row row : rows) {
             if (!row.key().equals(row.owner()) || row.owner().equals(name)) {

@@ -1,0 +1,157 @@
+package io.dunlin.node;
+
+import static io.dunlin.node.LoopbackNodes.carries;
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.node.PathStatus.Kind;
+import io.dunlin.node.Reachability.State;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Tests an outbound-only node without privileges, on loopback and with portable sockets. The node fails the dial-back
+ * check because it advertises an address at which a socket discards everything.
+ */
+@Timeout(180)
+class OutboundOnlyNodeTest {
+    private static final String BLACK_HOLE = "127.0.46.9";
+    private static final NodeOptions REACHABLE = NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy());
+    private static final NodeOptions UNREACHABLE = REACHABLE.advertise(BLACK_HOLE);
+    private static final RotationConfig QUICK =
+            RotationConfig.DEFAULT.waiting(Duration.ofSeconds(2), Duration.ofMillis(300), Duration.ofSeconds(1));
+
+    private final LoopbackNodes loopback = new LoopbackNodes();
+    private final List<OverlayNode> nodes = new ArrayList<>();
+    private DatagramChannel blackHole;
+
+    @BeforeEach
+    void openTheBlackHole() throws IOException {
+        blackHole = DatagramChannel.open().bind(new InetSocketAddress(BLACK_HOLE, loopback.port()));
+    }
+
+    @AfterEach
+    void closeEverything() throws IOException {
+        try (var _ = blackHole) {
+            for (OverlayNode node : nodes.reversed()) {
+                node.close();
+            }
+        }
+    }
+
+    @Test
+    void allocatesAddressesRotatesKeysAndRestartsAsEitherKind() throws Exception {
+        OverlayNode a = start("a", "127.0.46.1", REACHABLE);
+        Endpoint onA = attach(a);
+        OverlayNode b = start("b", "127.0.46.2", UNREACHABLE);
+        Endpoint onB = attach(b);
+        awaitPair(a, b, State.OUTBOUND_ONLY);
+        exchange(onA, onB);
+        await(this::describe, () -> isPinged(a, "b", Kind.PUNCHED) && isPinged(b, "a", Kind.PUNCHED));
+
+        long epoch = b.keys().orElseThrow().epoch();
+        a.rotateKeys();
+        await(
+                this::describe,
+                () -> nodes.stream()
+                        .map(node -> node.keys().orElseThrow())
+                        .allMatch(keys ->
+                                keys.epoch() > epoch && keys.waitingFor().isEmpty()));
+        exchange(onA, onB);
+
+        b.networks()
+                .getFirst()
+                .remote(RemoteSpec.named("static").address("10.46.0.200").vtep(BLACK_HOLE));
+        assertThat(b.health().problems()).anySatisfy(problem -> {
+            assertThat(problem.subject()).isEqualTo("VTEP " + BLACK_HOLE);
+            assertThat(problem.detail()).contains("NAT", "static remotes");
+        });
+
+        OverlayNode ordinary = restart(b, REACHABLE);
+        Endpoint onOrdinary = attach(ordinary);
+        awaitPair(a, ordinary, State.REACHABLE);
+        exchange(onA, onOrdinary);
+        assertThat(a.paths().find("b").orElseThrow().kind()).isEqualTo(Kind.DIRECT);
+
+        OverlayNode outboundOnly = restart(ordinary, UNREACHABLE);
+        Endpoint onOutboundOnly = attach(outboundOnly);
+        awaitPair(a, outboundOnly, State.OUTBOUND_ONLY);
+        exchange(onA, onOutboundOnly);
+        await(this::describe, () -> a.health().problems().isEmpty());
+    }
+
+    private OverlayNode start(String name, String address, NodeOptions options) throws IOException {
+        NodeConfig config = loopback.config(name, address)
+                .keys(new KeysConfig(QUICK, null))
+                .gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[32])));
+        OverlayNode node = loopback.start(config, options);
+        nodes.add(node);
+        return node;
+    }
+
+    /** Crashes a node, so that its peer still has the old record when the new one arrives. */
+    private OverlayNode restart(OverlayNode node, NodeOptions options) throws IOException {
+        Objects.requireNonNull(node.context().member()).simulateCrash();
+        node.close();
+        nodes.remove(node);
+        return start(node.name(), "127.0.46.2", options);
+    }
+
+    /** Attaches an endpoint whose address the network's owner allocates. */
+    private static Endpoint attach(OverlayNode node) throws IOException {
+        return node.network(NetworkSpec.named("plain").vni(46).subnet("10.46.0.0/24"))
+                .attach(EndpointSpec.named(node.name()).inMemory());
+    }
+
+    private void awaitPair(OverlayNode a, OverlayNode b, State state) {
+        await(
+                this::describe,
+                () -> b.paths().reachability().state() == state
+                        && a.peers().isOutboundOnly("b") == (state == State.OUTBOUND_ONLY)
+                        && isReady(a, "b")
+                        && isReady(b, "a"));
+    }
+
+    private static boolean isReady(OverlayNode node, String peer) {
+        return node.peers().find(peer).filter(found -> found.endpoints() == 1).isPresent()
+                && node.keys().orElseThrow().peers() == 1
+                && node.waitsFor().isEmpty()
+                && isPinged(node, peer, Kind.values());
+    }
+
+    private static boolean isPinged(OverlayNode node, String peer, Kind... kinds) {
+        try {
+            return node.paths()
+                    .ping(peer, Duration.ofSeconds(1))
+                    .filter(path -> List.of(kinds).contains(path.kind()))
+                    .isPresent();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void exchange(Endpoint one, Endpoint other) throws InterruptedException {
+        carries(one, other, 1);
+        carries(other, one, 2);
+    }
+
+    private String describe() {
+        return nodes.stream()
+                .map(node -> "\n" + node.name() + ": "
+                        + node.paths().reachability().state() + node.paths().all() + node.keys()
+                        + node.health().problems() + node.stats().drops())
+                .collect(Collectors.joining());
+    }
+}
