@@ -12,6 +12,7 @@ import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.addresses.GossipedAddresses;
 import io.dunlin.node.addresses.MemberAddresses;
 import io.dunlin.node.keys.ClusterKeys;
+import io.dunlin.node.keys.KeyWarmUp;
 import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.peers.ClusterMember;
@@ -92,6 +93,7 @@ final class NodeCluster {
             startAddresses(config, AddressCluster.STANDALONE);
             return;
         }
+        shutdown.add(ShutdownSequence.Component.KEY_WARM_UP, KeyWarmUp.start(config, entropy));
         shutdown.add(ShutdownSequence.Component.PATHS, traversal::stop);
         RoutingOptions routing = traversal.start(gossip);
         NodeRecord self = traversal.record();

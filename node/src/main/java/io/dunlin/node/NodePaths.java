@@ -113,14 +113,13 @@ public final class NodePaths {
      * Asks a member to dial this node back, and waits for the result. Whether the node is outbound-only does not change
      * until it restarts.
      *
-     * @return the new result, or the previous one if no member responded in time
+     * @return the new result, or empty if no member ran the check in time
      */
-    public Reachability check(Duration timeout) throws InterruptedException {
+    public Optional<Reachability> check(Duration timeout) throws InterruptedException {
         Routing routing = traversal.routing();
-        if (routing != null) {
-            var _ = await(routing.recheck(), timeout);
-        }
-        return reachability();
+        return routing == null
+                ? Optional.empty()
+                : await(routing.recheck(), timeout).map(_ -> reachability());
     }
 
     private static <T> Optional<T> await(CompletableFuture<T> result, Duration timeout) throws InterruptedException {

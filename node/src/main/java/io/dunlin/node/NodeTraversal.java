@@ -19,7 +19,6 @@ import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.routes.RelayLimits;
 import io.dunlin.node.traversal.NatReport;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -271,18 +270,13 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
             return;
         }
         List<HostPort> dialed = current.links().stream()
-                .filter(Link::isDialed)
                 .sorted(Comparator.comparing(Link::peer))
-                .map(link -> hostPort(link.remoteAddress()))
+                .flatMap(link -> link.dialedAddress().stream())
                 .toList();
         if (hasRoamed || !dialed.equals(homeLinks)) {
             homeLinks = dialed;
             managers.onHomeLinks(dialed, hasRoamed);
         }
-    }
-
-    private static HostPort hostPort(InetSocketAddress address) {
-        return new HostPort(address.getHostString(), address.getPort());
     }
 
     @Override

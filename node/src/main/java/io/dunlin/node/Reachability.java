@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ports the result for each port that the member dialed
  * @param nat how the NAT in front of this node maps the data-path port
  * @param mappedAddresses the addresses and ports from which other members receive this node's data-path packets
- * @param homes the names of this node's home nodes; empty unless it is {@link State#OUTBOUND_ONLY}
+ * @param homes the home nodes with which this node has a link; empty unless it is {@link State#OUTBOUND_ONLY}
  * @param links the open TCP links with other members, in either direction
  * @param membersWithoutSupport the members whose version cannot reach a node behind NAT
  */

@@ -14,6 +14,8 @@ final class ShutdownSequence {
         PROBES,
         /** The search for paths, which uses gossip and the workers. */
         PATHS,
+        /** The warm-up of the key exchange, which uses no other component. */
+        KEY_WARM_UP,
         /** Key rotation, which installs keys in gossip and the workers. */
         KEY_ROTATION,
         /** Address allocation, whose requests and responses travel over gossip. */

@@ -108,7 +108,7 @@ class NatTraversalNamespaceTest {
         assertThat(captured.length()).isGreaterThan(10 * MESSAGE.length);
         assertThat(captured.contains(MARKER)).as("plaintext at the relay").isFalse();
 
-        Reachability cone = lab.node("cone").paths().check(PATIENCE);
+        Reachability cone = lab.node("cone").paths().check(PATIENCE).orElseThrow();
         assertThat(cone.state()).isEqualTo(Reachability.State.OUTBOUND_ONLY);
         assertThat(cone.homes()).containsExactly("a");
         assertThat(cone.ports()).hasSize(3).noneMatch(Reachability.Port::isOpen);

@@ -90,6 +90,12 @@ class OutboundOnlyNodeTest {
         awaitPair(a, outboundOnly, State.OUTBOUND_ONLY);
         exchange(onA, onOutboundOnly);
         await(this::describe, () -> a.health().problems().isEmpty());
+
+        a.close();
+        await(
+                () -> outboundOnly.health().problems().toString(),
+                () -> outboundOnly.health().problems().stream()
+                        .anyMatch(problem -> problem.detail().contains("has no link to any member")));
     }
 
     private OverlayNode start(String name, String address, NodeOptions options) throws IOException {
@@ -106,7 +112,9 @@ class OutboundOnlyNodeTest {
         Objects.requireNonNull(node.context().member()).simulateCrash();
         node.close();
         nodes.remove(node);
-        return start(node.name(), "127.0.46.2", options);
+        OverlayNode restarted = start(node.name(), "127.0.46.2", options);
+        await(this::describe, () -> restarted.peers().find("a").isPresent());
+        return restarted;
     }
 
     /** Attaches an endpoint whose address the network's owner allocates. */

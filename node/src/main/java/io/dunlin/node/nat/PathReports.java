@@ -66,6 +66,7 @@ public final class PathReports {
     public static Reachability reachability(
             String name, Routing routing, NatReport nat, int gossipPort, int dataPathPort) {
         var check = routing.reachability();
+        List<Link> links = routing.links();
         var ports = new ArrayList<Reachability.Port>();
         addPort(ports, "gossip", "tcp", gossipPort, check.gossipTcp());
         addPort(ports, "gossip", "udp", gossipPort, check.gossipUdp());
@@ -83,8 +84,11 @@ public final class PathReports {
                 ports,
                 nat(nat.type()),
                 nat.observed().stream().map(PathReports::address).toList(),
-                routing.homesOf(name),
-                routing.links().stream()
+                routing.homesOf(name).stream()
+                        .filter(home ->
+                                links.stream().anyMatch(link -> link.peer().equals(home)))
+                        .toList(),
+                links.stream()
                         .sorted(Comparator.comparing(Link::peer))
                         .map(link -> new Reachability.Link(
                                 link.peer(),

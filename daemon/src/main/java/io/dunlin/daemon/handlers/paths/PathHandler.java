@@ -98,7 +98,7 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
 
     private Optional<Reachability> check(Duration timeout) throws IOException {
         try {
-            return Optional.of(node.paths().check(timeout));
+            return node.paths().check(timeout);
         } catch (InterruptedException e) {
             throw stopping(e);
         }
