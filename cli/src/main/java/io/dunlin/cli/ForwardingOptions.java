@@ -11,6 +11,7 @@ import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.TemporaryNode;
 import io.dunlin.daemon.lifecycle.Readiness;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.LinkOptions;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -83,7 +84,7 @@ final class ForwardingOptions {
             start = () -> TemporaryNode.join(swarm.get(), network.value(), readiness, notes);
         } else {
             GossipConfig gossip = join.config(name, notes);
-            start = () -> TemporaryNode.join(gossip, network.value(), readiness, notes);
+            start = () -> TemporaryNode.join(gossip, LinkOptions.DEFAULT, network.value(), readiness, notes);
         }
         TemporaryNode node = new CloseOnExit<>(start).start();
         notes.accept(node.joinMessage());

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,12 +54,12 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      * @param progress receives a progress message if no member responds at first
      * @throws BadInput if the cluster rejects this node, or needs a data-path port that is not available on this host
      */
-    static ClusterDiscovery find(GossipConfig gossip, Consumer<String> progress)
+    static ClusterDiscovery find(GossipConfig gossip, LinkOptions links, Consumer<String> progress)
             throws IOException, InterruptedException {
-        try (Gossip member = listen(gossip.seeds(List.of()).tables(TableLimits.DEFAULT))) {
+        try (Gossip member = listen(gossip.seeds(List.of()).tables(TableLimits.DEFAULT), links)) {
             boolean isFound = false;
             try {
-                join(member, gossip.seeds(), progress);
+                join(member, gossip.seeds(), new SeedProbe(links), progress);
                 List<NodeRecord> nodes = awaitNodes(member, gossip.seeds());
                 int port = nodes.getFirst().port();
                 String host = gossip.listen().host();
@@ -80,23 +81,21 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      * Starts the gossip listener. If another node on this host is using the configured port, falls back to an ephemeral
      * port. The bound port is advertised to the other members.
      */
-    private static Gossip listen(GossipConfig config) throws IOException {
+    private static Gossip listen(GossipConfig config, LinkOptions links) throws IOException {
         try {
-            return start(config);
+            return start(config, links);
         } catch (BindException e) {
-            return start(config.listen(new HostPort(config.listen().host(), 0).toString()));
+            return start(config.listen(new HostPort(config.listen().host(), 0).toString()), links);
         }
     }
 
     /** The member uses links like the node itself, because behind NAT no other member could send it the tables. */
-    private static Gossip start(GossipConfig config) throws IOException {
+    private static Gossip start(GossipConfig config, LinkOptions links) throws IOException {
         return Gossip.startRouted(
-                config,
-                GossipListener.NONE,
-                RoutingOptions.withoutDataPath(SeedProbe.dialSettings(LinkOptions.DEFAULT)));
+                config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)));
     }
 
-    private static void join(Gossip member, List<HostPort> seeds, Consumer<String> progress)
+    private static void join(Gossip member, List<HostPort> seeds, SeedProbe probe, Consumer<String> progress)
             throws IOException, InterruptedException {
         boolean isReported = false;
         while (true) {
@@ -105,7 +104,14 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
                 return;
             }
             for (HostPort seed : seeds) {
-                throwIfRejecting(seed);
+                Optional<String> rejection = explainRejection(seed, probe);
+                if (rejection.isPresent()) {
+                    // The seed may have started after the attempt, so only another failure proves the rejection.
+                    if (call(member, seeds).answered() > 0) {
+                        return;
+                    }
+                    throw new BadInput(rejection.get());
+                }
             }
             if (!isReported) {
                 progress.accept("waiting for a member to respond: " + String.join(", ", joined.errors()));
@@ -115,22 +121,19 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
         }
     }
 
-    /** Explains why a seed that responds has not let this node join. */
-    private static void throwIfRejecting(HostPort seed) throws IOException {
+    /** Explains why a seed has not let this node join. Returns empty if nothing responds at its address. */
+    private static Optional<String> explainRejection(HostPort seed, SeedProbe probe) throws IOException {
         String keys = "the member at " + seed
                 + " rejected this node: pass the cluster's keys with --key-file and its label with --label, if it has them";
-        switch (new SeedProbe(LinkOptions.DEFAULT).identify(seed)) {
+        return switch (probe.identify(seed)) {
             case SWARM_MEMBER ->
-                throw new BadInput(
+                Optional.of(
                         "the member at " + seed + " belongs to a swarm, which needs a join token: save the output of"
                                 + " \"overlay-node swarm join-token -q worker\" on a manager in a file, and add --token-file FILE");
-            case MEMBER -> throw new BadInput(keys);
-            case OTHER, NOTHING -> {
-                if (isListening(seed)) {
-                    throw new BadInput(keys + " (a swarm needs --token-file instead)");
-                }
-            }
-        }
+            case MEMBER -> Optional.of(keys);
+            case OTHER, NOTHING ->
+                isListening(seed) ? Optional.of(keys + " (a swarm needs --token-file instead)") : Optional.empty();
+        };
     }
 
     private static Gossip.Joined call(Gossip member, List<HostPort> seeds) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
@@ -79,15 +80,20 @@ public final class TemporaryNode implements ForwardingNode {
      * Joins a cluster and attaches an endpoint with the same name as the node.
      *
      * @param gossip the node's name, seeds and local listen address, which the data path also uses
+     * @param links the proxy through which the node may dial members
      * @param network the network to attach to, or null if the cluster has only one
      * @param progress receives a progress message for each slow step
      * @throws BadInput if the cluster rejects the node, or the network does not exist or has no free address
      * @throws IOException if no node that can allocate an address responds
      */
     public static TemporaryNode join(
-            GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> progress)
+            GossipConfig gossip,
+            LinkOptions links,
+            @Nullable String network,
+            Readiness readiness,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
-        ClusterDiscovery discovery = ClusterDiscovery.find(gossip, progress);
+        ClusterDiscovery discovery = ClusterDiscovery.find(gossip, links, progress);
         var started = new TemporaryNode(
                 OverlayNode.start(
                         NodeConfig.named(gossip.name())
@@ -95,7 +101,7 @@ public final class TemporaryNode implements ForwardingNode {
                                 .port(discovery.dataPathPort())
                                 .workers(1)
                                 .gossip(discovery.gossip()),
-                        NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED)),
+                        NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links)),
                 null);
         try {
             readiness.await(started.node);

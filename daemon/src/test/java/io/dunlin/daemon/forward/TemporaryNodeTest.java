@@ -13,6 +13,7 @@ import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
@@ -26,13 +27,17 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests a node that joins a cluster for the duration of one command, on loopback addresses. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TemporaryNodeTest {
     /** A non-default port, which the temporary node has to learn from the cluster. */
     private static final int DATA_PATH_PORT = 14_789;
@@ -40,10 +45,12 @@ class TemporaryNodeTest {
     private static final String CLUSTER_ADDRESS = "127.0.72.1";
     private static final String LOCAL_ADDRESS = "127.0.72.2";
     private static final String RELEASED_ADDRESS = "127.0.72.3";
+    private static final LinkOptions NO_PROXY = LinkOptions.DEFAULT.noProxy();
     private static final TemporaryNode.Readiness READINESS = node ->
             await(() -> node.waitsFor().toString(), () -> node.waitsFor().isEmpty());
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
     private @Nullable OverlayNode cluster;
 
     private static KeyRing keys(int of) {
@@ -82,6 +89,9 @@ class TemporaryNodeTest {
 
     @AfterEach
     void tearDown() throws IOException {
+        // A node that kept trying would join the next test's cluster, and take the name and the ports of its node.
+        background.shutdownNow();
+        background.close();
         if (cluster != null) {
             cluster.close();
         }
@@ -89,7 +99,7 @@ class TemporaryNodeTest {
 
     private TemporaryNode join(int key, @Nullable String network) throws IOException, InterruptedException {
         return TemporaryNode.join(
-                gossip("laptop", LOCAL_ADDRESS, key).join(CLUSTER_ADDRESS), network, READINESS, lines::add);
+                gossip("laptop", LOCAL_ADDRESS, key).join(CLUSTER_ADDRESS), NO_PROXY, network, READINESS, lines::add);
     }
 
     private static String echo(HostPort at) throws IOException {
@@ -125,21 +135,38 @@ class TemporaryNodeTest {
                 () -> there.pools().networks().getFirst().usage().getFirst().inQuarantine() == 1);
     }
 
+    /** Joins and leaves on another thread. */
+    private Future<?> visit(String... seeds) {
+        return background.submit(() -> {
+            GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(seeds);
+            TemporaryNode.join(laptop, NO_PROXY, null, READINESS, lines::add).close();
+            return null;
+        });
+    }
+
     @Test
     void waitsForAMemberThatIsNotThereYet() throws Exception {
-        var joined = new CompletableFuture<TemporaryNode>();
-        Thread.ofVirtual().start(() -> {
-            try {
-                joined.complete(join(1, null));
-            } catch (IOException | RuntimeException | InterruptedException e) {
-                joined.completeExceptionally(e);
-            }
-        });
+        Future<?> visit = visit(CLUSTER_ADDRESS);
         assertThat(lines.take())
                 .isEqualTo("waiting for a member to respond: " + CLUSTER_ADDRESS
                         + ":7946: cannot connect: Connection refused");
         start(NetworkSpec.named("backend"));
-        joined.get().close();
+        visit.get();
+    }
+
+    @Test
+    void isNotRejectedByAMemberThatStartsDuringAnAttempt() throws Exception {
+        Future<?> visit;
+        Socket held;
+        // The attempt lasts until the second seed closes its connection.
+        try (var slowSeed = new ServerSocket(0, 1, InetAddress.ofLiteral(RELEASED_ADDRESS))) {
+            visit = visit(CLUSTER_ADDRESS, RELEASED_ADDRESS + ":" + slowSeed.getLocalPort());
+            held = slowSeed.accept();
+        }
+        try (held) {
+            start(NetworkSpec.named("backend"));
+        }
+        visit.get();
     }
 
     @Test
@@ -160,7 +187,7 @@ class TemporaryNodeTest {
     void sharesItsAddressWithANodeOfTheCluster() throws Exception {
         OverlayNode there = start(NetworkSpec.named("backend").encrypted());
         GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
-        try (TemporaryNode laptop = TemporaryNode.join(beside, null, READINESS, lines::add)) {
+        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, READINESS, lines::add)) {
             Thread.ofVirtual().start(() -> {
                 try {
                     laptop.forward("0", "web:80", false, (at, _) -> lines.add(at), lines::add);
@@ -187,12 +214,13 @@ class TemporaryNodeTest {
         GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
         try (Gossip _ = startReleasedMember()) {
             try (var _ = new DatagramSocket(DATA_PATH_PORT, InetAddress.ofLiteral(LOCAL_ADDRESS))) {
-                assertThatThrownBy(() -> TemporaryNode.join(laptop, null, READINESS, lines::add))
+                assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, READINESS, lines::add))
                         .isInstanceOf(BadInput.class)
                         .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
                         .hasMessageContaining("omit --join");
             }
-            assertThat(ClusterDiscovery.find(laptop, lines::add).dataPathPort()).isEqualTo(DATA_PATH_PORT);
+            assertThat(ClusterDiscovery.find(laptop, NO_PROXY, lines::add).dataPathPort())
+                    .isEqualTo(DATA_PATH_PORT);
         }
     }
 
@@ -200,7 +228,7 @@ class TemporaryNodeTest {
     void reportsAMemberThatCannotReachItsFreePort() throws Exception {
         start(NetworkSpec.named("backend"));
         GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
-        try (TemporaryNode laptop = TemporaryNode.join(beside, null, READINESS, lines::add);
+        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, READINESS, lines::add);
                 Gossip _ = startReleasedMember(CLUSTER_ADDRESS)) {
             Thread.ofVirtual().start(() -> {
                 try {
