@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PairKeys {
     /** The maximum number of exchanges per cluster key. It bounds memory use if a peer keeps changing its boot ID. */
-    private static final int MAX_PER_KEY = 1 << 14;
+    static final int MAX_PER_KEY = 1 << 14;
 
     private final boolean isEnabled;
     private final PeerAuthenticator authenticator;
@@ -77,6 +77,11 @@ final class PairKeys {
 
     boolean isFull(KeyId key) {
         return byKey.getOrDefault(key, Map.of()).size() >= MAX_PER_KEY;
+    }
+
+    /** Returns whether so many peers have come and gone that the key should be rotated before it is full. */
+    boolean isHalfFull(KeyId key) {
+        return byKey.getOrDefault(key, Map.of()).size() >= MAX_PER_KEY / 2;
     }
 
     /** Adds the first exchange for a cluster key and a peer. */

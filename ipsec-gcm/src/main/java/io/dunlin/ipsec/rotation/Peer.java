@@ -186,6 +186,7 @@ final class Peer {
     private void adoptIncarnation(BootId boot) {
         incarnation = new Incarnation(name, boot);
         unverifiedBootId = null;
+        inbox.setRejected(false);
         resetNegotiation();
     }
 

@@ -506,7 +506,8 @@ public final class Rotation implements AutoCloseable {
                 return true;
             }
         }
-        return false;
+        KeyId newest = ring.newest();
+        return newest != null && pairKeys.isHalfFull(newest);
     }
 
     // ------------------------------------------------------------------ messages

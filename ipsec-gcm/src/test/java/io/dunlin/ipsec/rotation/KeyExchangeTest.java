@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipsec.exchange.Fragments;
+import io.dunlin.ipsec.exchange.HybridKem;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,6 +197,77 @@ class KeyExchangeTest {
         capture();
         assertThat(protectionAt("a")).isEqualTo(Map.of("b", SHARED, "relay", SIGNED));
         assertThat(cluster.node("b").rotation.malformed()).isZero();
+    }
+
+    @Test
+    void replayedMessagesOfEarlierKeysAndRunsChangeNothing() {
+        var recorded = new ArrayList<TestCluster.Message>();
+        cluster.tap = recorded::add;
+        start();
+        rotate();
+        for (String node : List.of("a", "b")) {
+            cluster.restart(node);
+            cluster.advance(MINUTE);
+        }
+        List<byte[]> packets = capture();
+        AssociationTable atA = cluster.node("a").rotation.table();
+        AssociationTable atB = cluster.node("b").rotation.table();
+
+        for (TestCluster.Message message : List.copyOf(recorded)) {
+            cluster.inject(message.from(), message.to(), message.bytes());
+            cluster.deliver();
+        }
+        cluster.advance(SECONDS);
+
+        assertThat(cluster.node("a").rotation.table()).isSameAs(atA);
+        assertThat(cluster.node("b").rotation.table()).isSameAs(atB);
+        assertThat(cluster.node("b").traffic.open(packets.getFirst())).isEmpty();
+        assertThat(cluster.node("b").rotation.unauthenticated()).isEmpty();
+        rotate();
+        capture();
+    }
+
+    @Test
+    void aRelayThatDropsTheExchangeGetsNoFallbackToTheClusterKey() {
+        authority.setPublished(false);
+        cluster.tap = message -> !Fragments.isFragment(message.bytes());
+        start();
+        assertThat(cluster.node("a").ring().isEmpty()).isFalse();
+        assertThat(cluster.node("a").rotation.table()).isEqualTo(AssociationTable.EMPTY);
+
+        cluster.tap = _ -> true;
+        cluster.advance(SECONDS);
+        assertThat(protectionAt("a")).containsEntry("b", PAIRWISE);
+    }
+
+    @Test
+    void aPeerThatWasRejectedIsNotReportedAfterItRestartsWithAValidIdentity() {
+        authority.set("a", new PeerIdentity("the predecessor", true));
+        start();
+        assertThat(cluster.node("b").rotation.unauthenticated()).containsExactly("a");
+
+        authority.admit("a", false);
+        cluster.versions = _ -> null;
+        cluster.restart("a");
+        cluster.advance(SECONDS);
+        assertThat(protectionAt("b")).containsEntry("a", SHARED);
+        assertThat(cluster.node("b").rotation.unauthenticated()).isEmpty();
+    }
+
+    @Test
+    void theKeyRotatesBeforeDepartedPeersUseUpItsExchanges() {
+        start();
+        KeyId key = cluster.node("a").ring().keys().getLast().id();
+        var boot = new BootId(1, 1);
+        var message = new ExchangeMessage(false, boot, boot, key, new byte[0], new byte[0]);
+        HybridKem.Initiator initiator = new HybridKem(new SecureRandom()).initiate();
+        for (int i = 0; i < PairKeys.MAX_PER_KEY / 2; i++) {
+            Exchange exchange = Exchange.ofRequest(message, new byte[0], initiator);
+            pairKeysAt("a").add(key, new Incarnation("departed-" + i, boot), exchange);
+        }
+        cluster.advance(MINUTE.multipliedBy(3));
+        assertThat(cluster.node("a").epoch()).isEqualTo(key.epoch() + 1);
+        capture();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.AssociationTable;
 import io.dunlin.ipsec.rotation.BootId;
@@ -33,9 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +124,7 @@ public final class ClusterKeys {
 
     // Confined to the agent's thread.
     private final Set<String> known = new HashSet<>();
-    private final Map<String, Long> generations = new HashMap<>();
+    private final VtepAssociations vteps;
     private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
     private SecurityAssociations installed = SecurityAssociations.NONE;
@@ -163,6 +160,7 @@ public final class ClusterKeys {
         this.random = random;
         this.errors = errors;
         this.refusals = new RefusedPeers(name);
+        this.vteps = new VtepAssociations(name, node);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
             FileWarning.warnIfForeignOwner(
@@ -277,10 +275,11 @@ public final class ClusterKeys {
     private void updateStatus() {
         peersWithoutKeys = members.stream()
                 .map(Member::name)
-                .filter(each -> !each.equals(name) && !table.outbound().containsKey(each) && node.vtepOf(each) != null)
+                .filter(each -> !each.equals(name) && (!table.outbound().containsKey(each) || vteps.isContested(each)))
+                .filter(each -> node.vtepOf(each) != null)
                 .toList();
         protection = rotation.protection();
-        refusals.update(rotation.unauthenticated());
+        refusals.update(rotation.unauthenticated(), nanoClock.getAsLong());
         KeyRing ring = rotation.ring();
         KeyId newest = ring.newest();
         long epoch = newest == null ? 0 : newest.epoch();
@@ -311,11 +310,9 @@ public final class ClusterKeys {
 
     private void updateMembers() {
         var liveMembers = new ArrayList<Member>();
-        generations.clear();
         for (Row row : node.nodes()) {
             if (row.key().equals(row.owner())) {
                 liveMembers.add(new Member(row.owner(), row.generation()));
-                generations.put(row.owner(), row.generation());
             }
         }
         liveMembers.sort(Comparator.comparing(Member::name));
@@ -335,28 +332,8 @@ public final class ClusterKeys {
         });
     }
 
-    /**
-     * Resolves the peer name of each security association to the peer's VTEP address, and installs the associations in
-     * the data path. Peers whose VTEP is not yet known are skipped.
-     */
     private void installAssociations() {
-        Map<IpAddress, SecurityAssociations.Outbound> outbound = new LinkedHashMap<>();
-        for (Map.Entry<String, OutboundSa> each : newestFirst(table.outbound())) {
-            IpAddress vtep = node.vtepOf(each.getKey());
-            if (vtep != null) {
-                outbound.putIfAbsent(vtep, new SecurityAssociations.Outbound(vtep, 0, each.getValue()));
-            }
-        }
-        var inbound = new ArrayList<SecurityAssociations.Inbound>();
-        table.inbound().values().stream()
-                .sorted(Comparator.comparingInt(each -> each.sa().spi().value()))
-                .forEach(each -> {
-                    IpAddress vtep = node.vtepOf(each.peer());
-                    if (vtep != null) {
-                        inbound.add(new SecurityAssociations.Inbound(vtep, each.sa()));
-                    }
-                });
-        var next = new SecurityAssociations(List.copyOf(outbound.values()), inbound);
+        SecurityAssociations next = vteps.resolve(table, members);
         if (!next.equals(installed)) {
             try {
                 node.associate(next);
@@ -389,18 +366,6 @@ public final class ClusterKeys {
         List<byte[]> keys = ring.derived(GOSSIP);
         node.installGossipKeys(keys);
         keys.forEach(key -> Arrays.fill(key, (byte) 0));
-    }
-
-    /**
-     * Orders associations by their peer: live peers before failed ones, and the most recently started first. If a node
-     * has taken over the address and port of a crashed node, its association is therefore the one for that VTEP.
-     */
-    private List<Map.Entry<String, OutboundSa>> newestFirst(Map<String, OutboundSa> associations) {
-        Comparator<Map.Entry<String, OutboundSa>> byGeneration =
-                Comparator.comparingLong(each -> generations.getOrDefault(each.getKey(), Long.MIN_VALUE));
-        return associations.entrySet().stream()
-                .sorted(byGeneration.reversed().thenComparing(Map.Entry.comparingByKey()))
-                .toList();
     }
 
     /**

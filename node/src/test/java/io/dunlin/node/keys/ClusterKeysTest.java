@@ -117,7 +117,7 @@ class ClusterKeysTest {
 
         @Override
         public @Nullable IpAddress vtepOf(String other) {
-            return unknown.contains(other) ? null : vtep(other);
+            return unknown.contains(other) ? null : vtep(addressOwners.getOrDefault(other, other));
         }
 
         @Override
@@ -166,6 +166,9 @@ class ClusterKeysTest {
 
     private final Set<String> failed = new HashSet<>();
     private final Set<String> left = new HashSet<>();
+
+    /** Maps the name of a node to that of another node whose address it announces. */
+    private final Map<String, String> addressOwners = new HashMap<>();
 
     private static IpAddress vtep(String name) {
         return IpAddress.parse("192.0.2." + (int) name.charAt(0));
@@ -248,10 +251,8 @@ class ClusterKeysTest {
         assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
     }
 
-    @Test
-    void reportsPeersThatCannotBeAuthenticated() throws IOException {
-        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
-        authenticator = new PeerAuthenticator() {
+    private static PeerAuthenticator requiringSignatures(boolean areValid) {
+        return new PeerAuthenticator() {
             @Override
             public PeerIdentity identity(String peer) {
                 return new PeerIdentity(peer, true);
@@ -269,10 +270,53 @@ class ClusterKeysTest {
 
             @Override
             public boolean verify(String signer, byte[] transcript, byte[] proof) {
-                return false;
+                return areValid;
             }
         };
+    }
+
+    @Test
+    void inASwarmAnAddressThatTwoLiveNodesAnnounceGetsNoAssociations() throws IOException {
+        authenticator = requiringSignatures(true);
+        start("a", "b", "c");
+        TestNode a = node("a");
+        SecurityAssociations before = a.given;
+        addressOwners.put("b", "c");
+        pass(TICK);
+        assertThat(a.given).isEqualTo(SecurityAssociations.NONE);
+        assertThat(a.keys.missing()).contains("key agreement with b, c");
+
+        failed.add("b");
+        pass(TICK);
+        assertThat(a.given.outbound())
+                .containsExactlyElementsOf(before.outbound().stream()
+                        .filter(each -> each.vtep().equals(vtep("c")))
+                        .toList());
+        assertThat(a.given.inbound())
+                .as("a failed node cannot send in the name of the live one")
+                .containsExactlyElementsOf(before.inbound().stream()
+                        .filter(each -> each.vtep().equals(vtep("c")))
+                        .toList());
+        assertThat(a.keys.missing()).isEmpty();
+    }
+
+    @Test
+    void withoutSignaturesANodeTakesOverAnAddressAtOnce() throws IOException {
+        start("a", "b", "c");
+        addressOwners.put("b", "c");
+        pass(TICK);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("c"));
+        assertThat(node("a").receivesBy()).hasSize(2);
+    }
+
+    @Test
+    void reportsPeersThatCannotBeAuthenticated() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        authenticator = requiringSignatures(false);
         nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        nodes.values().forEach(each -> each.knowsAllNodes = true);
+        pass(Duration.ofSeconds(3));
+        assertThat(node("b").keys.missing()).as("a short refusal").contains("key agreement with a");
         pass(A_MINUTE);
         assertThat(node("b").sendsTo()).isEmpty();
         assertThat(node("b").keys.missing()).contains("key agreement with a (not authenticated)");
