@@ -313,9 +313,23 @@ class DialBackSimulationTest {
         var blocked = cluster.node(1).routing.recheck();
         cluster.run(ofSeconds(4));
 
-        assertThat(opened.resultNow().state()).isEqualTo(OUTBOUND_ONLY);
-        assertThat(opened.resultNow().gossipUdp()).isEqualTo(OPEN);
-        assertThat(blocked.resultNow().state()).isEqualTo(UNREACHABLE);
+        assertThat(opened.resultNow().orElseThrow().state()).isEqualTo(OUTBOUND_ONLY);
+        assertThat(opened.resultNow().orElseThrow().gossipUdp()).isEqualTo(OPEN);
+        assertThat(blocked.resultNow().orElseThrow().state()).isEqualTo(UNREACHABLE);
         cluster.assertAllTalk();
+    }
+
+    @Test
+    void aRepeatedCheckThatNobodyRunsHasNoResult() {
+        RoutedCluster cluster = ordinaryCluster(1, 1);
+        Node node = cluster.behindNat(2, 1);
+        cluster.converge(ofSeconds(3));
+        cluster.node(1).kill();
+
+        var result = node.routing.recheck();
+        cluster.run(ofSeconds(1));
+
+        assertThat(result.resultNow()).isEmpty();
+        assertThat(node.state()).isEqualTo(OUTBOUND_ONLY);
     }
 }

@@ -11,6 +11,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -74,7 +75,7 @@ class RoutingLoopbackTest {
         hidden.await("message " + large);
         hidden.gossip().send("other", Bytes.utf8("hello"));
         other.await("message hello");
-        assertThat(routing(hidden).recheck().get().gossipUdp()).isEqualTo(Reachability.Port.BLOCKED);
+        assertThat(routing(hidden).recheck().get().orElseThrow().gossipUdp()).isEqualTo(Reachability.Port.BLOCKED);
         assertThat(routing(hidden).homesOf("hidden")).containsExactly("seed", "other");
     }
 
@@ -90,7 +91,7 @@ class RoutingLoopbackTest {
         first.await("joined second");
 
         assertThat(joined).isEqualTo(new Gossip.Joined(1, List.of()));
-        assertThat(routing(first).recheck().get().state()).isEqualTo(Reachability.State.REACHABLE);
+        assertThat(routing(first).recheck().get().orElseThrow().state()).isEqualTo(Reachability.State.REACHABLE);
     }
 
     @Test
@@ -117,7 +118,21 @@ class RoutingLoopbackTest {
             }
             var _ = dial.getInputStream().readAllBytes();
         }
-        assertThat(routing(member).recheck().get()).isEqualTo(Reachability.UNKNOWN);
+        assertThat(routing(member).recheck().get()).isEmpty();
+    }
+
+    @Test
+    void aSeedThatIsDownIsReportedAsItIsWithoutRouting() throws Exception {
+        JavaMember member = routed("member", config -> config);
+        JavaMember standalone = JavaMember.start("standalone", RoutingLoopbackTest::shared);
+        started.push(standalone);
+        try (var notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+            List<HostPort> seeds = List.of(new HostPort("127.0.0.1", notListening.getLocalPort()));
+
+            assertThat(member.gossip().join(seeds).get())
+                    .isEqualTo(standalone.gossip().join(seeds).get());
+        }
     }
 
     @Test
@@ -140,6 +155,7 @@ class RoutingLoopbackTest {
 
         member.await("joined seed");
         seed.await("joined member");
-        assertThat(routing(member).recheck().get().membersWithoutSupport()).isEqualTo(List.of("seed"));
+        assertThat(routing(member).recheck().get()).isEmpty();
+        assertThat(routing(member).reachability().membersWithoutSupport()).isEqualTo(List.of("seed"));
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.RoutedCluster.Node;
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.links.LinkCounter;
 import io.dunlin.gossip.links.LinkException;
 import io.dunlin.gossip.links.LinkListener;
 import io.dunlin.gossip.links.LinkServer;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +100,11 @@ final class SimulatedLinks implements LinkNetwork {
     public boolean isLocal(InetAddress address) {
         return address.equals(Objects.requireNonNullElse(
                 node.spec.ownAddress, node.host.address().getAddress()));
+    }
+
+    @Override
+    public Map<LinkCounter, Long> counters() {
+        return Map.of();
     }
 
     @Override

@@ -119,7 +119,7 @@ public final class NodePaths {
         Routing routing = traversal.routing();
         return routing == null
                 ? Optional.empty()
-                : await(routing.recheck(), timeout).map(_ -> reachability());
+                : await(routing.recheck(), timeout).flatMap(result -> result).map(_ -> reachability());
     }
 
     private static <T> Optional<T> await(CompletableFuture<T> result, Duration timeout) throws InterruptedException {

@@ -148,7 +148,7 @@ final class Admission {
         }
         dials.dial(List.of(address), null, result -> {
             switch (result) {
-                case Dials.Failed failed -> join.fail.accept(failed.why());
+                case Dials.Failed failed -> join.fail.accept(describe(join, failed));
                 case Dials.Connected(PeerLink link) -> {
                     homes.offer(link);
                     join.proceed.accept(NodeIds.linkPeer(link.id()));
@@ -178,10 +178,17 @@ final class Admission {
                 if (failed.listener() != Dials.Listener.NONE && waiting.remove(join)) {
                     join.proceed.accept(join.seed);
                 }
-                join.error = failed.why();
+                join.error = describe(join, failed);
             }
         }
         advance();
+    }
+
+    /** Words a failure as the transport would. The caller of the join puts the seed's address in front. */
+    private static String describe(Join join, Dials.Failed failed) {
+        String prefix = Directory.hostPort(join.seed) + ": ";
+        String why = failed.why().startsWith(prefix) ? failed.why().substring(prefix.length()) : failed.why();
+        return failed.listener() == Dials.Listener.NONE ? "cannot connect: " + why : why;
     }
 
     private void dialExtraSeeds() {

@@ -1,6 +1,7 @@
 package io.dunlin.gossip.routing;
 
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.links.LinkCounter;
 import io.dunlin.gossip.links.LinkListener;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
@@ -9,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ public interface LinkNetwork {
     boolean isLocal(InetAddress address);
 
     LinkServer server();
+
+    Map<LinkCounter, Long> counters();
 
     void close();
 }

@@ -43,7 +43,7 @@ final class ReachabilityChecks {
     private final InetSocketAddress advertised;
     private final Consumer<Reachability> publish;
     private final List<DialBackCheck> running = new ArrayList<>();
-    private final List<Runnable> awaitingRecheck = new ArrayList<>();
+    private final List<Consumer<Boolean>> awaitingRecheck = new ArrayList<>();
     private Reachability current = Reachability.UNKNOWN;
     private long nextAttemptNanos;
 
@@ -105,7 +105,7 @@ final class ReachabilityChecks {
         if (context.clock().nanoTime() - nextAttemptNanos >= 0
                 && context.directory().hasDialable()) {
             nextAttemptNanos = context.clock().nanoTime() + RETRY_NANOS;
-            recheck(() -> {});
+            recheck(_ -> {});
         } else if (isUnknown
                 && !withoutSupport(List.of()).isEmpty()
                 && !context.directory().hasDialable()) {
@@ -129,8 +129,8 @@ final class ReachabilityChecks {
         }
     }
 
-    /** Checks again, on a link of its own. {@code done} runs after the result, if there is one, has been published. */
-    void recheck(Runnable done) {
+    /** Checks again, on a link of its own. {@code done} learns whether there is a result, after it has been published. */
+    void recheck(Consumer<Boolean> done) {
         awaitingRecheck.add(done);
         if (awaitingRecheck.size() > 1) {
             return;
@@ -146,7 +146,7 @@ final class ReachabilityChecks {
                     .orElse(others.getFirst());
             recheckThrough(checker.dialAddresses(), checker.name());
         } else {
-            endRecheck();
+            endRecheck(false);
         }
     }
 
@@ -155,7 +155,7 @@ final class ReachabilityChecks {
             switch (result) {
                 case Dials.Failed failed -> {
                     LOG.debug("gossip {}: {} cannot check this member: {}", context.name(), name, failed.why());
-                    endRecheck();
+                    endRecheck(false);
                 }
                 case Dials.Connected(PeerLink link) ->
                     run(link, outcome -> {
@@ -163,16 +163,16 @@ final class ReachabilityChecks {
                             report(link, checked);
                         }
                         context.links().close(link);
-                        endRecheck();
+                        endRecheck(outcome instanceof Checked);
                     });
             }
         });
     }
 
-    private void endRecheck() {
-        List<Runnable> waiting = List.copyOf(awaitingRecheck);
+    private void endRecheck(boolean hasResult) {
+        List<Consumer<Boolean>> waiting = List.copyOf(awaitingRecheck);
         awaitingRecheck.clear();
-        waiting.forEach(Runnable::run);
+        waiting.forEach(done -> done.accept(hasResult));
     }
 
     /** Returns the live members without support, according to this member and to the one that checked it. */

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +50,7 @@ public final class Router implements Routing, Transport, ProtocolHooks {
     private final Directory directory;
     private final ForwardingContext context;
     private final RoutedTransport transport;
-    private final Set<CompletableFuture<Reachability>> rechecks = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Optional<Reachability>>> rechecks = ConcurrentHashMap.newKeySet();
     private volatile Reachability reachability = Reachability.UNKNOWN;
     private volatile @Nullable InetSocketAddress bound;
     private volatile boolean isClosed;
@@ -122,7 +123,7 @@ public final class Router implements Routing, Transport, ProtocolHooks {
         isClosed = true;
         transport.close();
         network.close();
-        rechecks.forEach(this::complete);
+        rechecks.forEach(recheck -> complete(recheck, false));
     }
 
     // ---- the protocol's hooks
@@ -219,20 +220,20 @@ public final class Router implements Routing, Transport, ProtocolHooks {
 
     @Override
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    public CompletableFuture<Reachability> recheck() {
-        var result = new CompletableFuture<Reachability>();
+    public CompletableFuture<Optional<Reachability>> recheck() {
+        var result = new CompletableFuture<Optional<Reachability>>();
         rechecks.add(result);
-        clock.execute(() -> running().checks().recheck(() -> complete(result)));
+        clock.execute(() -> running().checks().recheck(hasResult -> complete(result, hasResult)));
         if (isClosed) {
-            complete(result);
+            complete(result, false);
         }
         return result;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality")
-    private void complete(CompletableFuture<Reachability> recheck) {
+    private void complete(CompletableFuture<Optional<Reachability>> recheck, boolean hasResult) {
         rechecks.remove(recheck);
-        recheck.complete(reachability);
+        recheck.complete(hasResult ? Optional.of(reachability) : Optional.empty());
     }
 
     @Override

@@ -37,10 +37,10 @@ public interface Routing {
     void checkRoute(String member);
 
     /**
-     * Repeats the dial-back check. The result never changes whether this member is outbound-only. If no member can run
-     * the check, the future completes with the previous result. It may complete on the gossip thread.
+     * Repeats the dial-back check. The result never changes whether this member is outbound-only. The result is empty
+     * if no member has run the check. The future may complete on the gossip thread.
      */
-    CompletableFuture<Reachability> recheck();
+    CompletableFuture<Optional<Reachability>> recheck();
 
     /** Replaces the links that this member has dialed, because its own address has changed. */
     void redial();

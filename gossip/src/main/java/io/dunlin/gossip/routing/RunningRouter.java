@@ -46,6 +46,7 @@ final class RunningRouter {
     private final ReachabilityChecks checks;
     private final HomeNodes homes;
     private final Admission admission;
+    private final LinkWarnings warnings;
     private final Set<String> connecting = new HashSet<>();
     private @Nullable RoutingAnnouncement announced;
 
@@ -69,6 +70,7 @@ final class RunningRouter {
         this.checks = new ReachabilityChecks(context, options, dials, network::isLocal, advertised, publish);
         this.homes = new HomeNodes(context, options, membership, dials, this::announce);
         this.admission = new Admission(context, options, membership, dials, checks, homes);
+        this.warnings = new LinkWarnings(network::counters, text -> LOG.warn("gossip {}: {}", context.name(), text));
     }
 
     Admission admission() {
@@ -101,6 +103,7 @@ final class RunningRouter {
         links.tick();
         context.directory().prune(membership::isKnown);
         transport.prune();
+        warnings.tick(context.clock().nanoTime());
         membersChanged();
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.gossip.routing;
 
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.links.LinkCounter;
 import io.dunlin.gossip.links.LinkListener;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.links.LinkSettings;
@@ -17,6 +18,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -101,6 +103,11 @@ public final class SocketLinks implements LinkNetwork {
     @Override
     public LinkServer server() {
         return links().server();
+    }
+
+    @Override
+    public Map<LinkCounter, Long> counters() {
+        return links().counters();
     }
 
     @Override

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.gossip.routing;
+
+import org.jspecify.annotations.NullMarked;
