@@ -10,8 +10,8 @@ final class PathState {
     /** The least time between two requested pings, since each of a peer's frames can cause one. */
     private static final long MIN_SPACING = 20;
 
-    /** The number of pings that it takes to get an answer from a path that is overloaded. */
-    private static final int PINGS_UNDER_LOAD = 3;
+    /** The delay of an answer, beyond that of one retry, which a single lost ping does not explain. */
+    private static final long LATE = 90;
 
     final Path path;
 
@@ -84,7 +84,7 @@ final class PathState {
 
     void answered(long elapsedNanos, long now) {
         if (isVerified() && unanswered > 0) {
-            boolean isLate = unanswered >= PINGS_UNDER_LOAD && now - silentSince > patience();
+            boolean isLate = unanswered > 1 && now - silentSince > patience() + smoothedRoundTrip + LATE;
             lateAnswers = lateAnswers << 1 | (isLate ? 1 : 0);
         }
         long elapsed = elapsedNanos / 1_000_000;

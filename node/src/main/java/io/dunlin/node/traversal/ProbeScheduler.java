@@ -26,6 +26,11 @@ final class ProbeScheduler {
 
     private static final long RETRY = 100;
 
+    /** The retry interval on the current path at first. It takes many lost pings to tell failure from random loss. */
+    private static final long QUICK_RETRY = 50;
+
+    private static final long QUICK_RETRY_UNTIL = 1000;
+
     /** The retry intervals after a long silence and after a very long one, when the peer is probably down. */
     private static final long SLOW_RETRY = 500;
 
@@ -176,7 +181,9 @@ final class ProbeScheduler {
         long retry = silence < SLOW_RETRY_AFTER ? RETRY : silence < SLOWEST_RETRY_AFTER ? SLOW_RETRY : SLOWEST_RETRY;
         pair.alarm.set(now + retry);
         if (current != null) {
-            retry(pair, current, retry, now);
+            long spacing = isInUse && silence < QUICK_RETRY_UNTIL ? QUICK_RETRY : retry;
+            retry(pair, current, spacing, now);
+            pair.alarm.set(now + spacing);
         }
         List<Pair> relays = isInUse ? members.relaysFor(pair, (int) (silence / NEXT_RELAYS)) : List.of();
         alternatives(pair, relays).forEach(state -> retry(pair, state, retry, now));
