@@ -64,6 +64,7 @@ public final class PathFinder {
      * @param address the first hop, or null if that is a link or there is no path
      * @param roundTrip the latest round-trip time, or null if no ping has been answered on this path
      * @param sinceNanos the time at which the path was selected
+     * @param answeredNanos the time of the latest answer on this path; {@code sinceNanos} if there is no round trip
      */
     public record Report(
             String peer,
@@ -71,7 +72,8 @@ public final class PathFinder {
             @Nullable String relay,
             NextHop.@Nullable Udp address,
             @Nullable Duration roundTrip,
-            long sinceNanos) {}
+            long sinceNanos,
+            long answeredNanos) {}
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long LONGEST_SLEEP = 60_000;
@@ -350,15 +352,16 @@ public final class PathFinder {
         if (route == null) {
             return Optional.empty();
         }
-        PathState current = pair.current;
+        PathState answered = pair.current != null && pair.current.isVerified() ? pair.current : null;
         Pair relay = members.byId.get(route.relay());
         return Optional.of(new Report(
                 pair.name(),
                 route.kind(),
                 relay == null ? null : relay.name(),
                 route.hop() instanceof NextHop.Udp address ? address : null,
-                current == null || !current.isVerified() ? null : Duration.ofNanos(current.roundTripNanos),
-                originNanos + pair.routeSince * NANOS_PER_MILLI));
+                answered == null ? null : Duration.ofNanos(answered.roundTripNanos),
+                originNanos + pair.routeSince * NANOS_PER_MILLI,
+                originNanos + (answered == null ? pair.routeSince : answered.lastAnswer) * NANOS_PER_MILLI));
     }
 
     public NatReport nat() {

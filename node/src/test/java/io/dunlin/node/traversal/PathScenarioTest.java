@@ -292,6 +292,8 @@ class PathScenarioTest {
         PathFinder.Report relayed = ping(net, sites.a, "b").orElseThrow();
         assertThat(relayed.relay()).isEqualTo("m0");
         assertThat(relayed.roundTrip()).isBetween(Duration.ofMillis(80), Duration.ofMillis(100));
+        assertThat(Duration.ofNanos(relayed.answeredNanos() - relayed.sinceNanos()))
+                .isBetween(Duration.ofMillis(1000), Duration.ofMillis(2200));
         assertThat(ping(net, sites.a, "nobody")).isEmpty();
         sites.b.crash();
         assertThat(ping(net, sites.a, "b")).isEmpty();
