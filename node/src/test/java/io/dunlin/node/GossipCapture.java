@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -24,12 +26,14 @@ final class GossipCapture {
     private static final int ETHERNET = 14;
     private static final int UDP = 17;
     private static final int UDP_HEADER = 8;
+    private static final byte FIRST_BYTE_OF_LINK = (byte) 0xD1;
 
     private final FrameCapture frames;
 
     // guarded by this
     private final List<byte[]> packets = new ArrayList<>();
     private final Map<Integer, TreeMap<Integer, byte[]>> streams = new LinkedHashMap<>();
+    private final Set<Integer> ignored = new HashSet<>();
 
     /** Starts the capture and waits until tcpdump is listening. */
     GossipCapture(NamespaceLab lab, int port) throws IOException {
@@ -45,7 +49,7 @@ final class GossipCapture {
             return;
         }
         int data = transport + 4 * (frame.get(transport + 12) >> 4 & 0xf);
-        if (data < stop) {
+        if (data < stop && !ignored.contains(frame.getInt(transport))) {
             streams.computeIfAbsent(frame.getInt(transport), _ -> new TreeMap<>()) // keyed by both ports
                     .put(frame.getInt(transport + 4), Arrays.copyOfRange(bytes, data, stop));
         }
@@ -53,6 +57,19 @@ final class GossipCapture {
 
     synchronized int size() {
         return packets.size() + streams.size();
+    }
+
+    /** Returns the pairs of ports that identify the two directions of each link that has been opened. */
+    synchronized List<Integer> links() {
+        return streams.keySet().stream()
+                .filter(ports -> streams.get(ports).firstEntry().getValue()[0] == FIRST_BYTE_OF_LINK)
+                .toList();
+    }
+
+    /** Discards what has been captured of some streams, and all that follows on them. */
+    synchronized void ignore(List<Integer> portPairs) {
+        ignored.addAll(portPairs);
+        streams.keySet().removeAll(ignored);
     }
 
     /** A count of packets and streams. Each direction of a stream counts separately. */

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -10,6 +11,7 @@ import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,24 +80,43 @@ class GossipCaptureNamespaceTest {
         }
     }
 
+    /** Captures the join of two members that only gossip. It shows that the capture can decrypt a stream at all. */
+    private static GossipCapture capturePlainJoin(NamespaceLab lab) throws Exception {
+        var capture = new GossipCapture(lab, GossipConfig.DEFAULT_PORT);
+        try (var _ = startMember(lab, "h1", "192.168.39.1");
+                Gossip second = startMember(lab, "h2", "192.168.39.2", "192.168.39.1")) {
+            await(() -> second.members().size() == 2 && capture.all().streams() >= 2);
+        }
+        capture.stop();
+        return capture;
+    }
+
+    private static Gossip startMember(NamespaceLab lab, String host, String address, String... seeds)
+            throws IOException {
+        var config = GossipConfig.named(host).listen(address).encrypted(KeyRing.of(JOIN_KEY)).join(seeds);
+        return NetworkNamespace.of(lab.path(host)).call(() -> Gossip.start(config));
+    }
+
     @Test
     void gossipIsEncryptedWithRotatingKeysAndNotWithTheJoinKey() throws Exception {
         Hosts.assumePossible("tcpdump");
         try (var hosts = new Hosts(1500)) {
             NamespaceLab lab = hosts.lab().host("h1", "192.168.39.1/24").host("h2", "192.168.39.2/24");
+            assertThat(capturePlainJoin(lab).decryptableBy(KeyRing.of(JOIN_KEY)).streams())
+                    .as("streams captured during a join without a link")
+                    .isGreaterThanOrEqualTo(2);
+
             var joining = new GossipCapture(lab, GossipConfig.DEFAULT_PORT);
             OverlayNode a = start(hosts, "h1", "192.168.39.1");
             OverlayNode b = start(hosts, "h2", "192.168.39.2", "192.168.39.1");
             await(() -> isSettled(1, a, b));
-            await(() -> joining.all().streams() >= 2); // the capture lags behind the traffic
+            await(() -> joining.links().size() >= 2); // the capture lags behind the traffic
             joining.stop();
-            assertThat(joining.decryptableBy(KeyRing.of(JOIN_KEY)).streams())
-                    .as("streams captured during the join")
-                    .isGreaterThanOrEqualTo(2);
 
             a.rotateKeys();
             await(() -> isSettled(2, a, b));
             var capture = new GossipCapture(lab, GossipConfig.DEFAULT_PORT);
+            capture.ignore(joining.links()); // The link of the join has session keys, and stays open for a while.
             var keys = new ArrayList<>(gossipKeys("h1"));
             b.rotateKeys(); // the third key is distributed during the capture
             await(() -> isSettled(3, a, b));

@@ -133,12 +133,7 @@ final class NatLab implements AutoCloseable {
     }
 
     OverlayNode start(String name, String address, String seed, NodeOptions options) throws IOException {
-        return start(config(name, address, seed), options);
-    }
-
-    OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
-        String name = config.name();
-        OverlayNode node = hosts.start(name, config, options);
+        OverlayNode node = hosts.start(name, config(name, address, seed), options);
         nodes.put(name, node);
         for (OverlayNetwork network : node.networks(List.of(PLAIN, ENCRYPTED))) {
             hosts.attach(network, workload(name, network.spec()), address(name, network.spec()));

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.NatLab.Connection;
 import io.dunlin.node.NatLab.Router;
-import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.PathStatus.Kind;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
@@ -74,7 +73,7 @@ class NatTraversalNamespaceTest {
         lab.start("a", SEED, SEED, OPTIONS.links(OPTIONS.links().tlsListen(SEED)));
         lab.start("cone", lab.behind("cone", 1, 2));
         lab.start("neighbor", lab.behind("neighbor", 1, 3));
-        lab.start(NatLab.config("far", lab.behind("far", 2, 2), SEED).socket(SocketKind.PORTABLE), OPTIONS);
+        lab.start("far", lab.behind("far", 2, 2));
         lab.start("mapped", lab.behind("mapped", 2, 3));
         lab.start("symmetric", lab.behind("symmetric", 3, 2));
         lab.start("tcp", lab.behind("tcp", 4, 2));
