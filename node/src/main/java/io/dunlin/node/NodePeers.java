@@ -7,6 +7,7 @@ import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +119,11 @@ public final class NodePeers {
         return new PeerPath(
                 listens == null ? peer.vtep() : IpAddress.of(listens.getAddress()),
                 pathState(traversal.path(peer.name()), direct),
-                probed == null ? null : probed.lastContact());
+                later(probed == null ? null : probed.lastContact(), traversal.lastContact(peer.name())));
+    }
+
+    private static @Nullable Instant later(@Nullable Instant one, @Nullable Instant other) {
+        return one == null || other != null && other.isAfter(one) ? other : one;
     }
 
     /** Returns the state of the path in use, which is that of the direct path unless the node has chosen another. */

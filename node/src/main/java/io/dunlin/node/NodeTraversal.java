@@ -13,16 +13,19 @@ import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.nat.PathAgent;
 import io.dunlin.node.nat.PathReports;
+import io.dunlin.node.nat.PathSnapshot;
 import io.dunlin.node.nat.RoutingHost;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.routes.RelayLimits;
 import io.dunlin.node.traversal.NatReport;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,6 +190,23 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     /** Returns the path that the agent has chosen, or null if either node supports only the direct path. */
     @Nullable
     PathStatus path(String peer) {
+        PathSnapshot snapshot = snapshot(peer);
+        return snapshot == null ? null : snapshot.status();
+    }
+
+    /** Returns the time at which a peer last answered on a path that is not direct, or null if it never has. */
+    @Nullable
+    Instant lastContact(String peer) {
+        PathSnapshot snapshot = snapshot(peer);
+        if (snapshot == null || snapshot.answeredNanos().isEmpty()) {
+            return null;
+        }
+        long ageNanos =
+                context.nanoClock().getAsLong() - snapshot.answeredNanos().getAsLong();
+        return Instant.ofEpochMilli(context.wallClock().getAsLong() - TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    }
+
+    private @Nullable PathSnapshot snapshot(String peer) {
         PathAgent current = agent;
         return current == null ? null : current.path(peer);
     }

@@ -61,8 +61,9 @@ final class GossipCapture {
 
     /** Returns the pairs of ports that identify the two directions of each link that has been opened. */
     synchronized List<Integer> links() {
-        return streams.keySet().stream()
-                .filter(ports -> streams.get(ports).firstEntry().getValue()[0] == FIRST_BYTE_OF_LINK)
+        return streams.entrySet().stream()
+                .filter(stream -> stream.getValue().firstEntry().getValue()[0] == FIRST_BYTE_OF_LINK)
+                .map(Map.Entry::getKey)
                 .toList();
     }
 

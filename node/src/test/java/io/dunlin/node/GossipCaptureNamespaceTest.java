@@ -93,7 +93,10 @@ class GossipCaptureNamespaceTest {
 
     private static Gossip startMember(NamespaceLab lab, String host, String address, String... seeds)
             throws IOException {
-        var config = GossipConfig.named(host).listen(address).encrypted(KeyRing.of(JOIN_KEY)).join(seeds);
+        var config = GossipConfig.named(host)
+                .listen(address)
+                .encrypted(KeyRing.of(JOIN_KEY))
+                .join(seeds);
         return NetworkNamespace.of(lab.path(host)).call(() -> Gossip.start(config));
     }
 

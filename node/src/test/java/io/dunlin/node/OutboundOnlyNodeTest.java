@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.RotationConfig;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +63,9 @@ class OutboundOnlyNodeTest {
         awaitPair(a, b, State.OUTBOUND_ONLY);
         exchange(onA, onB);
         await(this::describe, () -> isPinged(a, "b", Kind.PUNCHED) && isPinged(b, "a", Kind.PUNCHED));
+        await(this::describe, () -> a.peers().find("b").orElseThrow().path().lastContact() != null);
+        assertThat(a.peers().find("b").orElseThrow().path().lastContact())
+                .isCloseTo(Instant.now(), within(1, ChronoUnit.MINUTES));
 
         long epoch = b.keys().orElseThrow().epoch();
         a.rotateKeys();
@@ -79,18 +85,16 @@ class OutboundOnlyNodeTest {
             assertThat(problem.detail()).contains("NAT", "static remotes");
         });
 
-        OverlayNode ordinary = restart(b, REACHABLE);
-        Endpoint onOrdinary = attach(ordinary);
-        awaitPair(a, ordinary, State.REACHABLE);
-        exchange(onA, onOrdinary);
-        assertThat(a.paths().find("b").orElseThrow().kind()).isEqualTo(Kind.DIRECT);
-
-        OverlayNode outboundOnly = restart(ordinary, UNREACHABLE);
-        Endpoint onOutboundOnly = attach(outboundOnly);
-        awaitPair(a, outboundOnly, State.OUTBOUND_ONLY);
-        exchange(onA, onOutboundOnly);
+        for (State state : List.of(State.OUTBOUND_ONLY, State.REACHABLE, State.OUTBOUND_ONLY)) {
+            OverlayNode restarted = restart(nodes.getLast(), state == State.REACHABLE ? REACHABLE : UNREACHABLE);
+            Endpoint endpoint = attach(restarted);
+            awaitPair(a, restarted, state);
+            exchange(onA, endpoint);
+            assertThat(a.paths().find("b").orElseThrow().kind() == Kind.DIRECT).isEqualTo(state == State.REACHABLE);
+        }
         await(this::describe, () -> a.health().problems().isEmpty());
 
+        OverlayNode outboundOnly = nodes.getLast();
         a.close();
         await(
                 () -> outboundOnly.health().problems().toString(),

@@ -114,7 +114,7 @@ public final class PathAgent {
 
     private volatile List<AnnouncedPeer> peers = List.of();
     private volatile boolean isInputStale = true;
-    private volatile Map<String, PathStatus> paths = Map.of();
+    private volatile Map<String, PathSnapshot> paths = Map.of();
     private volatile NatReport nat = new NatReport(NatReport.Type.UNKNOWN, List.of());
 
     /**
@@ -200,7 +200,7 @@ public final class PathAgent {
     }
 
     /** Returns the path to a peer, or null if the peer does not support paths. It may be half a second old. */
-    public @Nullable PathStatus path(String peer) {
+    public @Nullable PathSnapshot path(String peer) {
         return paths.get(peer);
     }
 
@@ -272,8 +272,9 @@ public final class PathAgent {
         long deadline = finder.tick(now());
         if (isReportStale) {
             isReportStale = false;
-            var reports = new HashMap<String, PathStatus>();
-            finder.paths().forEach(path -> reports.put(path.peer(), status(path)));
+            var reports = new HashMap<String, PathSnapshot>();
+            finder.paths()
+                    .forEach(path -> reports.put(path.peer(), PathSnapshot.of(path, status(path), path(path.peer()))));
             paths = reports;
             nat = finder.nat();
         }
