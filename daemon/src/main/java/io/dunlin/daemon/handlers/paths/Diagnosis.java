@@ -76,8 +76,7 @@ final class Diagnosis {
     }
 
     private void outboundOnly() {
-        // A node keeps announcing its last home node while it tries to dial it again.
-        if (reachability.homes().isEmpty() || reachability.links().isEmpty()) {
+        if (reachability.homes().isEmpty()) {
             fault(
                     "this node has no link to a home node, so no member can reach it",
                     "check that a reachable member is up, and allow outbound TCP to its gossip port; if only HTTPS is"

@@ -65,7 +65,7 @@ class DiagnosisTest {
                 .matches(pattern);
     }
 
-    private static Reachability outboundOnly(boolean isOpen, List<String> homes, List<String> linked) {
+    private static Reachability outboundOnly(boolean isOpen, List<String> homes) {
         return new Reachability(
                 Reachability.State.OUTBOUND_ONLY,
                 "",
@@ -74,13 +74,13 @@ class DiagnosisTest {
                 Reachability.Nat.NONE,
                 List.of(),
                 homes,
-                links(linked),
+                links(homes),
                 List.of());
     }
 
     @Test
     void aNodeThatHasLostItsLinksHasAFaultAndAnOutdatedResult() {
-        assertThat(Diagnosis.of(outboundOnly(false, List.of("a"), List.of()), false, List.of(), List.of()))
+        assertThat(Diagnosis.of(outboundOnly(false, List.of()), false, List.of(), List.of()))
                 .extracting(each -> each.fault() + ": " + each.what())
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("true: this node has no link"),
@@ -89,7 +89,7 @@ class DiagnosisTest {
 
     @Test
     void anOutboundOnlyNodeWhosePortsHaveBeenOpenedIsToldToRestart() {
-        assertThat(Diagnosis.of(outboundOnly(true, words("a b"), words("a b")), true, List.of(), List.of()))
+        assertThat(Diagnosis.of(outboundOnly(true, words("a b")), true, List.of(), List.of()))
                 .extracting(Finding::remedy)
                 .containsExactly("restart it, so that it joins as a reachable node");
     }
