@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
@@ -29,6 +30,9 @@ final class Nodes {
     private static final int MAX_ANNOUNCED_REMOVALS = 32;
 
     private final SortedMap<String, NodeEntry> byId = new TreeMap<>();
+
+    /** The names in use, or null if the nodes have changed since they were listed. Every node's view needs them. */
+    private volatile @Nullable Set<String> names;
 
     /**
      * The names of removed nodes, keyed by node ID, in order of removal. Certificates with these IDs are no longer
@@ -58,7 +62,7 @@ final class Nodes {
 
     /** Returns the names of the most recently removed and departed nodes, except names that are in use again. */
     List<String> removed(TemporaryNodes temporary) {
-        Set<String> used = byId.values().stream().map(NodeEntry::name).collect(Collectors.toSet());
+        Set<String> used = names();
         return Stream.concat(
                         removed.values().stream().skip(Math.max(0, removed.size() - MAX_ANNOUNCED_REMOVALS)),
                         temporary.departedNames(MAX_ANNOUNCED_REMOVALS))
@@ -67,7 +71,17 @@ final class Nodes {
                 .toList();
     }
 
+    private Set<String> names() {
+        Set<String> known = names;
+        if (known == null) {
+            known = byId.values().stream().map(NodeEntry::name).collect(Collectors.toSet());
+            names = known;
+        }
+        return known;
+    }
+
     private void put(NodeEntry node) {
+        names = null;
         byId.put(node.id(), node);
     }
 
@@ -161,10 +175,12 @@ final class Nodes {
 
     /** Removes a temporary node, whose departure {@link TemporaryNodes} records. */
     void forget(String id) {
+        names = null;
         byId.remove(id);
     }
 
     private void drop(String id) {
+        names = null;
         NodeEntry node = byId.remove(id);
         removed.put(id, node == null ? "" : node.name());
     }

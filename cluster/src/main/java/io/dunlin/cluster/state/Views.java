@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
@@ -190,6 +191,7 @@ public final class Views {
                                 || state.removed().contains(node.name())
                         ? _ -> true
                         : node.id()::equals;
+            case AddTemporaryNode(var node) -> affected(state, new AddNode(node.worker(), ""));
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
             case RotateToken _ -> {

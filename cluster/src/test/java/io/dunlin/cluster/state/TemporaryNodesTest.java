@@ -77,6 +77,17 @@ class TemporaryNodesTest {
     }
 
     @Test
+    void anArrivalAffectsOtherViewsOnlyIfItReusesADepartedName() {
+        assertThat(Views.affected(state, add("t"))).accepts("t").rejects("w1");
+        swarm.commit(add("t"));
+        assertThat(swarm.view("w1").removed()).isEmpty();
+        swarm.commit(new RemoveTemporaryNode("t"));
+        assertThat(swarm.view("w1").removed()).containsExactly("host-of-t");
+        var namesake = new AddTemporaryNode(NodeEntry.of("u", "host-of-t", Role.WORKER, 7, 0));
+        assertThat(Views.affected(state, namesake)).accepts("u", "w1");
+    }
+
+    @Test
     void departuresShareOneKeyRotation() {
         comeAndGo("t1");
         swarm.pass(60_000);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -68,7 +69,16 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Runnable watchAllocations(Runnable listener) {
-        Consumer<Assignments> added = _ -> listener.run();
+        // Every join changes the roster, which is no reason to check all gossiped announcements again.
+        var last = new AtomicReference<@Nullable Assignments>();
+        Consumer<Assignments> added = next -> {
+            Assignments before = last.getAndSet(next);
+            if (before == null
+                    || !before.view().equals(next.view())
+                    || !before.allocations().equals(next.allocations())) {
+                listener.run();
+            }
+        };
         membership.addListener(added);
         return () -> membership.removeListener(added);
     }
