@@ -319,6 +319,19 @@ class DialBackSimulationTest {
         cluster.assertAllTalk();
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRepeatedCheckPassesOverMembersThatHaveJustDied(long seed) {
+        RoutedCluster cluster = ordinaryCluster(seed, 4);
+        cluster.node(2).kill();
+        cluster.node(3).kill();
+
+        var result = cluster.node(1).routing.recheck();
+        cluster.run(ofSeconds(1));
+
+        assertThat(result.resultNow()).map(Reachability::state).hasValue(REACHABLE);
+    }
+
     @Test
     void aRepeatedCheckThatNobodyRunsHasNoResult() {
         RoutedCluster cluster = ordinaryCluster(1, 1);

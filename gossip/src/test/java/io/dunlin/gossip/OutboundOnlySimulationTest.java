@@ -119,6 +119,19 @@ class OutboundOnlySimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void aHomeNodeThatIsNoMemberButKeepsItsLinkIsReplaced(long seed) {
+        RoutedCluster cluster = ordinaryCluster(seed, 3);
+        Node node = withTwoHomes(cluster, 10, 1);
+        cluster.converge(ofSeconds(5));
+
+        cluster.node(1).protocol.leave(ofSeconds(1), () -> {});
+        cluster.run(ofSeconds(15));
+
+        assertThat(node.linkedPeers).containsExactlyInAnyOrder("n2", "n3");
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void membersReturnWhenTheirOnlyHomeNodeRestartsWithoutSeeds(long seed) {
         for (Duration downtime : List.of(ofMillis(500), ofSeconds(15), ofSeconds(300))) {
             RoutedCluster cluster = ordinaryCluster(seed, 1);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       has its own backoff. Former home nodes are remembered even after they are purged, since they may restart.
  *   <li>It asks the peer of a new link to be a home node, and announces it in the member's metadata.
  *   <li>It exchanges the full state with that node, which may have restarted, and forwards only for members it knows.
+ *   <li>It gives up a home node that keeps its link but is not a live member, such as one that has been removed.
  * </ol>
  */
 final class HomeNodes {
@@ -46,6 +47,9 @@ final class HomeNodes {
     /** How long a dial may take before the next candidate is dialed as well. */
     private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** How long a home node may be no live member while the other one is, in ticks of one second. */
+    private static final int MAX_ABSENT_TICKS = 10;
+
     private final ForwardingContext context;
     private final Clock clock;
     private final Directory directory;
@@ -63,6 +67,7 @@ final class HomeNodes {
 
     private Clock.Timer timer = () -> {};
     private int pendingDials;
+    private int absentTicks;
 
     private record Candidate(String key, @Nullable String name, List<HostPort> addresses) {}
 
@@ -147,6 +152,23 @@ final class HomeNodes {
             announce.run();
         }
         clock.execute(this::maintain);
+    }
+
+    /** Gives up a home node that has departed. Without a live one, this member itself may be the one that is cut off. */
+    void tick() {
+        List<PeerLink> absent =
+                links.homes().stream().filter(home -> !isLive(home.id())).toList();
+        absentTicks = absent.isEmpty() || absent.size() == links.homes().size() ? 0 : absentTicks + 1;
+        if (absentTicks >= MAX_ABSENT_TICKS) {
+            absentTicks = 0;
+            links.close(absent.getFirst());
+            former.remove(absent.getFirst().link().peer());
+        }
+    }
+
+    private boolean isLive(long id) {
+        Peer peer = directory.withId(id);
+        return peer != null && peer.isLive();
     }
 
     /** Forgets the failures so far, and the dials from an address that the host has given up. */

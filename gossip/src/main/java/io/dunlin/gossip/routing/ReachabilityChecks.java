@@ -20,6 +20,7 @@ import io.dunlin.gossip.wire.Bytes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ReachabilityChecks {
     private static final PrintableLog LOG = PrintableLog.of(ReachabilityChecks.class.getName());
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_CHECKERS = 3;
 
     private final ForwardingContext context;
     private final RoutingOptions options;
@@ -49,6 +51,8 @@ final class ReachabilityChecks {
 
     /** The member that found this one unreachable. Another one might be behind the same NAT, and find no fault. */
     private @Nullable String witness;
+
+    private record Checker(String name, List<HostPort> addresses) {}
 
     ReachabilityChecks(
             ForwardingContext context,
@@ -135,27 +139,28 @@ final class ReachabilityChecks {
         if (awaitingRecheck.size() > 1) {
             return;
         }
-        List<PeerLink> homes = context.links().homes();
         List<Peer> others = context.directory().dialable(context.random());
-        if (!homes.isEmpty()) {
-            recheckThrough(homes.getFirst().dialedAt(), homes.getFirst().link().peer());
-        } else if (!others.isEmpty()) {
-            Peer checker = others.stream()
-                    .filter(peer -> peer.name().equals(witness))
-                    .findAny()
-                    .orElse(others.getFirst());
-            recheckThrough(checker.dialAddresses(), checker.name());
-        } else {
-            endRecheck(false);
-        }
+        others.sort(Comparator.comparing(peer -> !peer.name().equals(witness)));
+        recheckThrough(Stream.concat(
+                        context.links().homes().stream()
+                                .map(home -> new Checker(home.link().peer(), home.dialedAt())),
+                        others.stream().map(peer -> new Checker(peer.name(), peer.dialAddresses())))
+                .limit(MAX_CHECKERS)
+                .toList());
     }
 
-    private void recheckThrough(List<HostPort> addresses, String name) {
-        dials.dial(addresses, name, result -> {
+    /** Runs the check through the first member that accepts a link. */
+    private void recheckThrough(List<Checker> checkers) {
+        if (checkers.isEmpty()) {
+            endRecheck(false);
+            return;
+        }
+        String name = checkers.getFirst().name();
+        dials.dial(checkers.getFirst().addresses(), name, result -> {
             switch (result) {
                 case Dials.Failed failed -> {
                     LOG.debug("gossip {}: {} cannot check this member: {}", context.name(), name, failed.why());
-                    endRecheck(false);
+                    recheckThrough(checkers.subList(1, checkers.size()));
                 }
                 case Dials.Connected(PeerLink link) ->
                     run(link, outcome -> {

@@ -103,6 +103,7 @@ final class RunningRouter {
         links.tick();
         context.directory().prune(membership::isKnown);
         transport.prune();
+        homes.tick();
         warnings.tick(context.clock().nanoTime());
         membersChanged();
     }

@@ -81,7 +81,9 @@ public final class SocketLinks implements LinkNetwork {
                     tls.getAddress().isAnyLocalAddress() || tls.getAddress().equals(bound.getAddress());
             addresses.add(isGossipHost ? new InetSocketAddress(advertised.getAddress(), tls.getPort()) : tls);
         });
-        server().listenOnOtherIpVersion(bound).ifPresent(addresses::add);
+        if (identity.keys() != null) { // Without a key, a link from the other IP version could carry nothing.
+            server().listenOnOtherIpVersion(bound).ifPresent(addresses::add);
+        }
         return addresses;
     }
 
