@@ -118,23 +118,12 @@ public final class NodePeers {
                 probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN;
         return new PeerPath(
                 listens == null ? peer.vtep() : IpAddress.of(listens.getAddress()),
-                pathState(traversal.path(peer.name()), direct),
+                traversal.state(peer.name(), direct),
                 later(probed == null ? null : probed.lastContact(), traversal.lastContact(peer.name())));
     }
 
     private static @Nullable Instant later(@Nullable Instant one, @Nullable Instant other) {
         return one == null || other != null && other.isAfter(one) ? other : one;
-    }
-
-    /** Returns the state of the path in use, which is that of the direct path unless the node has chosen another. */
-    private static PeerPath.State pathState(@Nullable PathStatus chosen, PeerPath.State direct) {
-        if (chosen == null || chosen.kind() == PathStatus.Kind.DIRECT) {
-            return direct;
-        }
-        if (chosen.kind() == PathStatus.Kind.NONE) {
-            return PeerPath.State.BLOCKED;
-        }
-        return chosen.roundTrip() == null ? PeerPath.State.UNKNOWN : PeerPath.State.OPEN;
     }
 
     private Map<String, Member.State> states() {

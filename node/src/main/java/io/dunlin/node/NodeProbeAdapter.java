@@ -52,8 +52,7 @@ final class NodeProbeAdapter implements PathProber.Node {
 
     @Override
     public boolean hasOtherPath(String name) {
-        PathStatus path = traversal.path(name);
-        return path != null && path.kind() != PathStatus.Kind.DIRECT && path.kind() != PathStatus.Kind.NONE;
+        return traversal.state(name, PeerPath.State.BLOCKED) != PeerPath.State.BLOCKED;
     }
 
     @Override

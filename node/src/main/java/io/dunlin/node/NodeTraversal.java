@@ -9,6 +9,8 @@ import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.PeerIdentity;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.nat.PathAgent;
@@ -37,12 +39,14 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     private final NodeContext context;
     private final NodeOptions options;
     private final @Nullable Managers managers;
+    private final PeerAuthenticator authenticator;
     private final Runnable requireEncryption;
     private final Runnable wakeKeys;
 
     /** Assigned once, before gossip starts. */
     private volatile @Nullable PathAgent agent;
 
+    private volatile Runnable stopWatchingManagers = () -> {};
     private volatile @Nullable Routing routing;
     private volatile int gossipPort;
     private volatile boolean isOutboundOnly;
@@ -69,6 +73,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
         this.context = context;
         this.options = options;
         this.managers = managers;
+        this.authenticator = managers == null ? PeerAuthenticator.NONE : managers.authenticator();
         this.requireEncryption = requireEncryption;
         this.wakeKeys = wakeKeys;
     }
@@ -91,6 +96,9 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
                 context.dataPaths().paths().setRelayLimits(new RelayLimits(relay.maxPairs(), relay.bytesPerSecond()));
             }
             created.start();
+            if (managers != null) {
+                stopWatchingManagers = managers.watchAllocations(created::refresh);
+            }
         }
         var host = new RoutingHost(context.reachedAt(), context.dataPaths(), agent, this);
         context.dataPaths().paths().setControlListener(host);
@@ -194,6 +202,12 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
         return snapshot == null ? null : snapshot.status();
     }
 
+    /** Returns the state of the path to a peer, which is that of the direct path unless the agent has chosen another. */
+    PeerPath.State state(String peer, PeerPath.State direct) {
+        PathSnapshot snapshot = snapshot(peer);
+        return snapshot == null ? direct : snapshot.state(direct);
+    }
+
     /** Returns the time at which a peer last answered on a path that is not direct, or null if it never has. */
     @Nullable
     Instant lastContact(String peer) {
@@ -248,6 +262,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
 
     /** Stops the agent. The caller must not hold the node's lock. Idempotent. */
     void stop() {
+        stopWatchingManagers.run();
         PathAgent current = agent;
         if (current != null) {
             current.stop();
@@ -324,8 +339,9 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     }
 
     @Override
-    public boolean isRemoved(String name) {
-        return managers != null && managers.isRemoved(name);
+    public boolean isExcluded(String name) {
+        return managers != null
+                && (managers.isRemoved(name) || authenticator.identity(name).equals(PeerIdentity.UNKNOWN));
     }
 
     @Override

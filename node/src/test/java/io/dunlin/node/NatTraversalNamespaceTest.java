@@ -11,6 +11,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.NatLab.Connection;
 import io.dunlin.node.NatLab.Router;
 import io.dunlin.node.PathStatus.Kind;
+import io.dunlin.node.routes.RelayLimits;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -220,6 +221,25 @@ class NatTraversalNamespaceTest {
         Await.await(lab::describe, () -> lab.path("a", "b").kind() == Kind.LINK);
         exchange(lab.connect("a", "b", PLAIN));
         Await.await(lab::describe, () -> b.health().problems().isEmpty());
+    }
+
+    @Test
+    void aRelayedPathThatCarriesNothingIsReported() throws IOException {
+        lab.router(1, Router.SYMMETRIC);
+        lab.router(2, Router.SYMMETRIC);
+        OverlayNode relay = lab.start("a", SEED);
+        OverlayNode one = lab.start("one", lab.behind("one", 1, 2));
+        lab.start("two", lab.behind("two", 2, 2));
+        lab.awaitCluster();
+        Connection connection = lab.connect("one", "two", PLAIN);
+        exchange(connection);
+
+        // The relay drops everything, but still announces that it relays.
+        relay.context().dataPaths().paths().setRelayLimits(RelayLimits.OFF);
+        connection.client().getOutputStream().write(1);
+        Await.await(lab::describe, () -> one.health().problems().stream()
+                .anyMatch(problem -> problem.subject().equals("node two")));
+        assertThat(lab.path("one", "two").kind()).isEqualTo(Kind.RELAYED);
     }
 
     @Test

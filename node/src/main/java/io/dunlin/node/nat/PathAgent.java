@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Gossip's dial-back check makes that node outbound-only, and it opens links to its home nodes.
  *   <li>Its node record and its home nodes arrive here through gossip, and become a {@link Peer}.
  *   <li>The path finder publishes a route at once: the link if there is one, or else a home node as the relay.
- *   <li>The first route that is not direct makes the node install its security associations.
+ *   <li>The first route that is not direct, or the first authentic frame, installs the security associations.
  *   <li>A worker reports the first packet on the route. The path finder then exchanges control frames with the peer,
  *       and publishes a better route when one answers.
  * </ol>
@@ -65,8 +65,8 @@ public final class PathAgent {
         /** Returns whether gossip considers a member alive and does not suspect it. */
         boolean isAlive(String name);
 
-        /** Returns whether the managers have removed a node, which must then get no path and no relay. */
-        boolean isRemoved(String name);
+        /** Returns whether the managers have removed a node or do not know it. It then gets no path and no relay. */
+        boolean isExcluded(String name);
 
         /** Returns whether an address is in a subnet of one of the node's overlay networks. */
         boolean isOverlay(IpAddress address);
@@ -103,6 +103,7 @@ public final class PathAgent {
     // Confined to the agent's thread.
     private final PathFinder finder;
     private final PathSockets sockets;
+    private final SilentPaths silentPaths;
     private final Map<String, Link> links = new HashMap<>();
     private Set<String> silent = Set.of();
     private boolean isEncrypting;
@@ -113,6 +114,7 @@ public final class PathAgent {
     private int polls;
 
     private volatile List<AnnouncedPeer> peers = List.of();
+    private volatile Map<Long, String> names = Map.of();
     private volatile boolean isInputStale = true;
     private volatile Map<String, PathSnapshot> paths = Map.of();
     private volatile NatReport nat = new NatReport(NatReport.Type.UNKNOWN, List.of());
@@ -137,6 +139,9 @@ public final class PathAgent {
         this.nanoClock = nanoClock;
         this.finder = new PathFinder(name, random, new Effects(), nanoClock.getAsLong());
         this.publicKey = finder.publicKey();
+        this.silentPaths = new SilentPaths(
+                (peer, timeout, result) -> finder.ping(peer, timeout, path -> result.accept(path.isPresent()), now()),
+                nanoClock);
         this.sockets = new PathSockets(name, underlay.address(), dataPaths, node::isOverlay);
         this.agent = new Agent<>("paths", Agent.thread("dunlin-paths-" + name), this::receive, this::settle, errors);
     }
@@ -153,6 +158,9 @@ public final class PathAgent {
     }
 
     public void setPeers(List<AnnouncedPeer> announced) {
+        var byId = new HashMap<Long, String>();
+        announced.forEach(peer -> byId.put(StandInAddress.of(peer.name()).low(), peer.name()));
+        names = byId;
         peers = announced;
         refresh();
     }
@@ -223,11 +231,25 @@ public final class PathAgent {
     }
 
     private void receive(Frame frame) {
+        long rejected = finder.rejectedFrames();
         finder.frame(frame.from(), frame.viaRelay(), frame.bytes().array(), now());
+        if (finder.rejectedFrames() == rejected) {
+            startEncrypting(); // The peer may send ESP, even while this node's own route to it is direct.
+        }
+    }
+
+    private void startEncrypting() {
+        if (!isEncrypting) {
+            isEncrypting = true;
+            agent.execute(node::requireEncryption);
+        }
     }
 
     private void drainActive() {
-        dataPaths.paths().drainActive().forEach(peer -> finder.active(peer, now()));
+        for (long id : dataPaths.paths().drainActive()) {
+            finder.active(id, now());
+            Optional.ofNullable(names.get(id)).flatMap(finder::path).ifPresent(silentPaths::onActive);
+        }
     }
 
     private void poll() {
@@ -273,8 +295,10 @@ public final class PathAgent {
         if (isReportStale) {
             isReportStale = false;
             var reports = new HashMap<String, PathSnapshot>();
-            finder.paths()
-                    .forEach(path -> reports.put(path.peer(), PathSnapshot.of(path, status(path), path(path.peer()))));
+            for (PathFinder.Report path : finder.paths()) {
+                String peer = path.peer();
+                reports.put(peer, PathSnapshot.of(path, status(path), silentPaths.isSilent(path), path(peer)));
+            }
             paths = reports;
             nat = finder.nat();
         }
@@ -290,7 +314,7 @@ public final class PathAgent {
         finder.setSelf(new Self(isOutboundOnly, candidates, routing.homesOf(name), underlay.mtu()), now());
         finder.setPeers(
                 peers.stream()
-                        .filter(peer -> !node.isRemoved(peer.name()))
+                        .filter(peer -> !node.isExcluded(peer.name()))
                         .map(peer -> describe(peer, routing))
                         .toList(),
                 now());
@@ -333,9 +357,8 @@ public final class PathAgent {
         public void routes(List<PeerRoute> routes) {
             dataPaths.paths().replace(routes);
             isReportStale = true;
-            if (!isEncrypting && routes.stream().anyMatch(route -> route.kind() != PeerRoute.Kind.DIRECT)) {
-                isEncrypting = true;
-                agent.execute(node::requireEncryption);
+            if (routes.stream().anyMatch(route -> route.kind() != PeerRoute.Kind.DIRECT)) {
+                startEncrypting();
             }
         }
 
