@@ -84,6 +84,12 @@ public final class NodePaths {
                 : await(agent.ping(name, timeout), timeout).flatMap(result -> result);
     }
 
+    /** Returns the local address of the data path. It is the configured one until an outbound-only node roams. */
+    public IpAddress localAddress() {
+        PathAgent agent = traversal.agent();
+        return agent == null ? node.dataPath() : agent.localAddress();
+    }
+
     /** Returns how many times the path to a peer has changed while it was in use. */
     public long changes() {
         PathAgent agent = traversal.agent();

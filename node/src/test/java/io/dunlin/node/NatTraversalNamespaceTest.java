@@ -167,6 +167,7 @@ class NatTraversalNamespaceTest {
         exchange(relayed);
         awaitPath(punched, survivor, "laptop", path -> isPunched(path, "192.168.39.102"));
         awaitPath(relayed, "runner", "laptop", path -> isPunched(path, "172.16.2.9"));
+        assertThat(lab.node("laptop").paths().localAddress()).hasToString("172.16.2.9");
     }
 
     @Test
@@ -237,8 +238,10 @@ class NatTraversalNamespaceTest {
         // The relay drops everything, but still announces that it relays.
         relay.context().dataPaths().paths().setRelayLimits(RelayLimits.OFF);
         connection.client().getOutputStream().write(1);
-        Await.await(lab::describe, () -> one.health().problems().stream()
-                .anyMatch(problem -> problem.subject().equals("node two")));
+        Await.await(
+                lab::describe,
+                () -> one.health().problems().stream()
+                        .anyMatch(problem -> problem.subject().equals("node two")));
         assertThat(lab.path("one", "two").kind()).isEqualTo(Kind.RELAYED);
     }
 

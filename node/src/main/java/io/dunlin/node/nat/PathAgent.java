@@ -212,6 +212,10 @@ public final class PathAgent {
         return paths.get(peer);
     }
 
+    public IpAddress localAddress() {
+        return sockets.current();
+    }
+
     public NatReport nat() {
         return nat;
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record PathSnapshot(PathStatus status, OptionalLong answeredNanos, boolean isSilent) {
     /** Returns the successor of a snapshot. A path that has had no answer yet keeps the time of the previous one. */
-    static PathSnapshot of(PathFinder.Report path, PathStatus status, boolean isSilent, @Nullable PathSnapshot previous) {
+    static PathSnapshot of(
+            PathFinder.Report path, PathStatus status, boolean isSilent, @Nullable PathSnapshot previous) {
         OptionalLong earlier = previous == null ? OptionalLong.empty() : previous.answeredNanos();
         OptionalLong answered = path.roundTrip() == null ? earlier : OptionalLong.of(path.answeredNanos());
         return new PathSnapshot(status, answered, isSilent);

@@ -25,7 +25,7 @@ final class PathSockets {
     private final LocalAddresses addresses;
     private final LogOnce warned = new LogOnce();
 
-    private List<IpAddress> listening;
+    private volatile List<IpAddress> listening;
 
     PathSockets(String name, IpAddress configured, DataPaths dataPaths, Predicate<IpAddress> isOverlay) {
         this.name = name;
@@ -76,6 +76,11 @@ final class PathSockets {
             }
             return false;
         }
+    }
+
+    /** Returns the main local address. Unlike the other methods, it may be called by any thread. */
+    IpAddress current() {
+        return listening.getFirst();
     }
 
     /** Returns the addresses other than the configured one at which the data path listens. */

@@ -186,7 +186,7 @@ public record StatusReply(
         Reachability reachability = node.paths().reachability();
         return new StatusReply(
                 node.name(),
-                node.dataPath() + " port " + node.dataPathPort(),
+                node.paths().localAddress() + " port " + node.dataPathPort(),
                 node.gossipAddress()
                         .filter(_ -> reachability.state() != Reachability.State.OUTBOUND_ONLY)
                         .map(Object::toString)
