@@ -19,7 +19,6 @@ import io.dunlin.node.traversal.Self;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -392,14 +391,7 @@ public final class PathAgent {
 
         @Override
         public boolean mayProbe(IpAddress candidate) {
-            InetAddress address = candidate.toInetAddress();
-            return !node.isOverlay(candidate)
-                    && !StandInAddress.is(candidate.high())
-                    && !address.isAnyLocalAddress()
-                    && !address.isMulticastAddress()
-                    && !address.isLinkLocalAddress()
-                    && address.isLoopbackAddress()
-                            == underlay.address().toInetAddress().isLoopbackAddress();
+            return sockets.mayProbe(candidate);
         }
     }
 }

@@ -7,7 +7,9 @@ import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ final class PathSockets {
     private final String name;
     private final IpAddress configured;
     private final DataPaths dataPaths;
+    private final Predicate<IpAddress> isOverlay;
     private final LocalAddresses addresses;
     private final LogOnce warned = new LogOnce();
 
@@ -31,6 +34,7 @@ final class PathSockets {
         this.name = name;
         this.configured = configured;
         this.dataPaths = dataPaths;
+        this.isOverlay = isOverlay;
         this.addresses = new LocalAddresses(configured, new HostRoutes(), isOverlay);
         this.listening = List.of(configured);
     }
@@ -76,6 +80,17 @@ final class PathSockets {
             }
             return false;
         }
+    }
+
+    /** Returns whether a peer's candidate can be a host on this node's underlay. */
+    boolean mayProbe(IpAddress candidate) {
+        InetAddress address = candidate.toInetAddress();
+        return !isOverlay.test(candidate)
+                && !StandInAddress.is(candidate.high())
+                && !address.isAnyLocalAddress()
+                && !address.isMulticastAddress()
+                && !address.isLinkLocalAddress()
+                && address.isLoopbackAddress() == configured.toInetAddress().isLoopbackAddress();
     }
 
     /** Returns the main local address. Unlike the other methods, it may be called by any thread. */
