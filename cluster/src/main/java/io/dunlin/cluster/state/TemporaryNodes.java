@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>Temporary nodes come and go far more often than hosts, so a departure costs less than the removal of a node. Only
  * the latest departures are remembered, and they share one key rotation, which is due {@link #ROTATION_DELAY} after the
  * first of them. Rotating at each departure would replace the gossip key faster than the nodes can follow, and would
- * protect nothing: whoever ran the node still has the join token. Rotating the token therefore rotates the keys too.
+ * protect nothing: the node's user still has the join token. Rotating the token therefore rotates the keys too.
  */
 public final class TemporaryNodes {
     public static final Duration ROTATION_DELAY = Duration.ofMinutes(10);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A port counts as blocked only after a number of rounds. Each round passes through both members' protocol threads,
  * so a pause of either one cannot fail the check. If the member advertises an address of its host, the link's source
  * address was translated, and no token at all has arrived, the member is behind NAT, and a few rounds suffice. Otherwise
- * the check goes on for three seconds.
+ * the check continues for three seconds.
  */
 final class DialBackCheck {
     private static final int QUICK_ROUNDS = 3;
@@ -107,7 +107,7 @@ final class DialBackCheck {
         if (report == null) {
             InetAddress observed = latest.observed().getAddress();
             isTranslated = !observed.equals(request.gossip().getAddress()) && !isLocal.test(observed);
-            // Whoever advertises another address has set up port forwarding, and deserves the full time.
+            // A node that advertises another address relies on port forwarding, so it gets the full time.
             expectsNat = isTranslated && isLocal.test(request.gossip().getAddress());
         }
         report = latest;

@@ -3,7 +3,7 @@ package io.dunlin.ipsec.rotation;
 /** Describes who else can obtain the keys of the security associations between two nodes. Weakest first. */
 public enum KeyProtection {
     /**
-     * The keys derive from the cluster key alone, so every member can derive them. This is the case if the peer runs
+     * The keys derive only from the cluster key, so every member can derive them. This is the case if the peer runs
      * version 0.1.0 or 0.2.0.
      */
     SHARED,

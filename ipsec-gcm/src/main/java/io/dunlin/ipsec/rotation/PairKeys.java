@@ -28,7 +28,7 @@ final class PairKeys {
     /**
      * Creates an instance without exchanges.
      *
-     * @param isEnabled whether this node takes part in key exchanges
+     * @param isEnabled whether this node performs key exchanges
      */
     PairKeys(boolean isEnabled, PeerAuthenticator authenticator) {
         this.isEnabled = isEnabled;

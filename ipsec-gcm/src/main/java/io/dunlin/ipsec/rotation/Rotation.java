@@ -96,7 +96,7 @@ public final class Rotation implements AutoCloseable {
     private long identityRevision;
 
     /**
-     * Creates a state machine without key exchanges, which derives all security associations from the cluster key alone.
+     * Creates a state machine without key exchanges, which derives security associations only from the cluster key.
      *
      * @param name the name of this node
      * @param boot the current boot ID of this node

@@ -24,21 +24,21 @@ final class ControlStage {
     static final int MEMBER_BURST = 1024;
 
     /** The burst of one unknown address, in frames. */
-    static final int STRANGER_BURST = 256;
+    static final int UNKNOWN_BURST = 256;
 
     /** The burst of all unknown addresses together, in frames. */
-    static final int STRANGERS_BURST = 1024;
+    static final int ALL_UNKNOWN_BURST = 1024;
 
     private static final int MEMBER_RATE = 5000;
-    private static final int STRANGER_RATE = 1000;
-    private static final int STRANGERS_RATE = 4000;
+    private static final int UNKNOWN_RATE = 1000;
+    private static final int ALL_UNKNOWN_RATE = 4000;
     private static final int BUCKETS = 256;
 
     private final PathTable table;
     private final Counters counters;
     private final FrameLimit members = memberLimit();
-    private final FrameLimit strangers = new FrameLimit(BUCKETS, STRANGER_RATE, STRANGER_BURST);
-    private final FrameLimit allStrangers = new FrameLimit(1, STRANGERS_RATE, STRANGERS_BURST);
+    private final FrameLimit unknownSources = new FrameLimit(BUCKETS, UNKNOWN_RATE, UNKNOWN_BURST);
+    private final FrameLimit allUnknownSources = new FrameLimit(1, ALL_UNKNOWN_RATE, ALL_UNKNOWN_BURST);
 
     ControlStage(PathTable table, Counters counters) {
         this.table = table;
@@ -107,6 +107,6 @@ final class ControlStage {
             return members.allows(member.node(), bytes, nowNanos);
         }
         // An IPv6 host chooses its addresses freely within a /64 prefix.
-        return strangers.allows(high == 0 ? low : high, bytes, nowNanos) && allStrangers.allows(0, bytes, nowNanos);
+        return unknownSources.allows(high == 0 ? low : high, bytes, nowNanos) && allUnknownSources.allows(0, bytes, nowNanos);
     }
 }
