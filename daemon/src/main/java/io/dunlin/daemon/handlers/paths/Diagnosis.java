@@ -1,6 +1,7 @@
 package io.dunlin.daemon.handlers.paths;
 
 import io.dunlin.daemon.api.reply.NetcheckReply.Finding;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
@@ -26,9 +27,14 @@ final class Diagnosis {
      * Returns the findings, faults first.
      *
      * @param isFresh whether a member has just dialed the node; if not, the results per port are from an earlier check
+     * @param seeds the addresses of other members that the node is configured to join
      */
     static List<Finding> of(
-            Reachability reachability, boolean isFresh, List<PeerStatus> peers, List<PathStatus> paths) {
+            Reachability reachability,
+            boolean isFresh,
+            List<HostPort> seeds,
+            List<PeerStatus> peers,
+            List<PathStatus> paths) {
         var diagnosis = new Diagnosis(reachability);
         List<PeerStatus> live = peers.stream()
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)
@@ -37,7 +43,7 @@ final class Diagnosis {
             diagnosis.outdated(live.isEmpty());
         }
         switch (reachability.state()) {
-            case UNKNOWN -> diagnosis.unchecked(live.isEmpty());
+            case UNKNOWN -> diagnosis.unchecked(live.isEmpty(), seeds);
             case REACHABLE -> diagnosis.reachable();
             case OUTBOUND_ONLY -> diagnosis.outboundOnly();
             case UNREACHABLE -> diagnosis.unreachable();
@@ -56,8 +62,14 @@ final class Diagnosis {
                         : "check that a reachable member is up, and try again with a longer --timeout");
     }
 
-    private void unchecked(boolean isAlone) {
-        if (isAlone) {
+    private void unchecked(boolean isAlone, List<HostPort> seeds) {
+        if (isAlone && !seeds.isEmpty()) {
+            fault(
+                    "this node has not joined any member at "
+                            + names(seeds.stream().map(HostPort::toString).toList()),
+                    "see the node's log for the reason; check that one of them is up, that it has the same gossip key,"
+                            + " and that outbound TCP or the proxy lets the connection through");
+        } else if (isAlone) {
             note("no other member is available to dial this node back", "join a cluster, or let another node join");
         } else if (!reachability.membersWithoutSupport().isEmpty()) {
             note("no member has dialed this node back", upgrade());

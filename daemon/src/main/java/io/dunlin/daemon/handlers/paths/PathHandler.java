@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
 import io.dunlin.daemon.api.spec.Quantities;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
@@ -92,8 +93,21 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
                 Diagnosis.of(
                         reachability,
                         checked.isPresent(),
+                        otherSeeds(),
                         node.peers().all(),
                         node.paths().all()));
+    }
+
+    /** Returns the seeds without the node itself, which a file that all hosts share lists too. */
+    private List<HostPort> otherSeeds() {
+        GossipConfig gossip = node.config().gossip();
+        HostPort own = node.gossipAddress().orElseThrow();
+        List<String> ownHosts = List.of(own.host(), node.name());
+        return gossip == null
+                ? List.of()
+                : gossip.seeds().stream()
+                        .filter(seed -> seed.port() != own.port() || !ownHosts.contains(seed.host()))
+                        .toList();
     }
 
     private Optional<Reachability> check(Duration timeout) throws IOException {

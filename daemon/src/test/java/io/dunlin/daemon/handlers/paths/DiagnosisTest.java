@@ -3,6 +3,7 @@ package io.dunlin.daemon.handlers.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.reply.NetcheckReply.Finding;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
@@ -56,6 +57,7 @@ class DiagnosisTest {
                         state, "why", null, ports, nat, List.of(), words(homes), links(words(homes)), words(old)),
                 true,
                 List.of(),
+                List.of(),
                 List.of());
 
         assertThat(findings).filteredOn(Finding::fault).hasSize(faults);
@@ -80,7 +82,7 @@ class DiagnosisTest {
 
     @Test
     void aNodeThatHasLostItsLinksHasAFaultAndAnOutdatedResult() {
-        assertThat(Diagnosis.of(outboundOnly(false, List.of()), false, List.of(), List.of()))
+        assertThat(Diagnosis.of(outboundOnly(false, List.of()), false, List.of(), List.of(), List.of()))
                 .extracting(each -> each.fault() + ": " + each.what())
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("true: this node has no link"),
@@ -88,8 +90,16 @@ class DiagnosisTest {
     }
 
     @Test
+    void aNodeThatHasJoinedNoneOfItsSeedsHasAFault() {
+        List<HostPort> seeds = List.of(HostPort.parse("192.0.2.1", 7946));
+        assertThat(Diagnosis.of(Reachability.UNKNOWN, false, seeds, List.of(), List.of()))
+                .extracting(each -> each.fault() + ": " + each.what())
+                .containsExactly("true: this node has not joined any member at 192.0.2.1:7946");
+    }
+
+    @Test
     void anOutboundOnlyNodeWhosePortsHaveBeenOpenedIsToldToRestart() {
-        assertThat(Diagnosis.of(outboundOnly(true, words("a b")), true, List.of(), List.of()))
+        assertThat(Diagnosis.of(outboundOnly(true, words("a b")), true, List.of(), List.of(), List.of()))
                 .extracting(Finding::remedy)
                 .containsExactly("restart it, so that it joins as a reachable node");
     }
@@ -107,6 +117,7 @@ class DiagnosisTest {
         List<Finding> findings = Diagnosis.of(
                 Reachability.UNKNOWN,
                 false,
+                List.of(),
                 List.of(
                         peer("blocked", PeerStatus.State.ALIVE, PeerPath.State.BLOCKED),
                         peer("dead", PeerStatus.State.FAILED, PeerPath.State.BLOCKED),
