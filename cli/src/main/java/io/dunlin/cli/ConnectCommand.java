@@ -9,6 +9,7 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -77,14 +78,26 @@ final class ConnectCommand implements Callable<Integer> {
                 case Event.Failed(String line) -> throw new IOException(line);
                 case Event.Rejected(BadInput reason) -> throw reason;
             };
-            long received =
-                    Pipe.join(socket, new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out));
-            if (received == 0
-                    && events.poll(ERROR_TIMEOUT_SECONDS, TimeUnit.SECONDS) instanceof Event.Failed(String line)) {
-                throw new IOException(line);
+            long received;
+            try {
+                received = Pipe.join(
+                        socket, new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out));
+            } catch (SocketException e) {
+                // If the node cannot connect, the input that it has not read turns its close into a reset.
+                throwReportedError(events);
+                throw e;
+            }
+            if (received == 0) {
+                throwReportedError(events);
             }
         }
         return ExitCode.OK;
+    }
+
+    private static void throwReportedError(BlockingQueue<Event> events) throws IOException, InterruptedException {
+        if (events.poll(ERROR_TIMEOUT_SECONDS, TimeUnit.SECONDS) instanceof Event.Failed(String line)) {
+            throw new IOException(line);
+        }
     }
 
     private void printNotice(String line) {

@@ -9,6 +9,7 @@ import io.dunlin.daemon.config.HostName;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.TemporaryNode;
+import io.dunlin.daemon.lifecycle.PeerConfirmation;
 import io.dunlin.daemon.lifecycle.Readiness;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.LinkOptions;
@@ -75,8 +76,12 @@ final class ForwardingOptions {
         }
         // Log only errors, because the command prints its own progress messages.
         ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT);
-        var readiness = (TemporaryNode.Readiness) node ->
-                new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);
+        var readiness = (TemporaryNode.Readiness) node -> {
+            if (!PeerConfirmation.of(node).await(PeerConfirmation.JOIN_TIMEOUT)) {
+                notes.accept("node " + node.name() + " continues without a confirmation from all peers");
+            }
+            new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);
+        };
         String name = HostName.temporary();
         Optional<TemporaryNode.SwarmAccess> swarm = join.swarm(name, notes);
         Callable<TemporaryNode> start;

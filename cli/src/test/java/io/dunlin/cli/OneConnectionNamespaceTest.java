@@ -124,6 +124,14 @@ class OneConnectionNamespaceTest {
         return command.toArray(String[]::new);
     }
 
+    /** Requests the page with {@code connect}, which resolves the name as soon as it has joined. */
+    private String connect(String token, String target) {
+        var command = new ArrayList<>(List.of("env", "-u", "HTTPS_PROXY", "-u", "https_proxy", "bash", "-c"));
+        command.addAll(List.of("printf 'GET /page HTTP/1.0\\r\\n\\r\\n' | \"$@\"", "bash"));
+        command.addAll(OwnProgram.command("connect", "--join", Machine.address(3), "--token-file", token, target));
+        return lab.run("laptop", command.toArray(String[]::new)).toString();
+    }
+
     @Test
     void oneConnectionIsEnoughForAWorkerAndForATemporaryNode() throws IOException {
         host(1).command("swarm", "init");
@@ -167,6 +175,7 @@ class OneConnectionNamespaceTest {
                 .contains("started");
 
         assertThat(lab.run("laptop", forward()).toString()).contains("belongs to a swarm", "--token-file");
+        assertThat(connect(worker, "web:80")).contains(SERVED);
         Process forward = lab.start("laptop", forward("--token-file", worker));
         await(this::logs, () -> fetches("laptop", 8080));
         assertThat(host(1).command("node", "ls")).contains("temporary, outbound-only");

@@ -2,13 +2,12 @@ package io.dunlin.agent.node;
 
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.log.Progress;
+import io.dunlin.daemon.lifecycle.PeerConfirmation;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
@@ -48,23 +47,8 @@ final class PeerSync {
 
     /** Waits until the live peers have this node's announcements, and it has theirs. */
     void awaitPeers() throws InterruptedException {
-        var confirmed = new HashSet<String>();
-        long begin = System.nanoTime();
-        while (true) {
-            Map<String, Boolean> round = node.peers().synchronize();
-            round.forEach((peer, agrees) -> {
-                if (agrees) {
-                    confirmed.add(peer);
-                }
-            });
-            if (confirmed.containsAll(round.keySet())) {
-                return;
-            }
-            if (hasPassed(begin, PEER_TIMEOUT)) {
-                Console.info("starting without a confirmation from all of " + round.keySet());
-                return;
-            }
-            Thread.sleep(POLL_INTERVAL);
+        if (!PeerConfirmation.of(node).await(Duration.ZERO)) {
+            Console.info("starting without a confirmation from all peers");
         }
     }
 

@@ -7,6 +7,7 @@ import io.dunlin.daemon.config.JoinTokenText;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.lifecycle.PeerConfirmation;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -194,6 +195,10 @@ final class SwarmCluster implements Cluster {
         }
         progress.advance();
         progress.blockedBy("no node of the swarm responds to gossip");
+        if (directory.isEmpty()) {
+            // A temporary node has just reached a manager, so it has a peer. The result is checked after the attach.
+            var _ = PeerConfirmation.of(node).await(PeerConfirmation.JOIN_TIMEOUT);
+        }
         while (!node.waitsFor().isEmpty()) {
             node.peers().synchronize();
             Thread.sleep(Duration.ofMillis(20));

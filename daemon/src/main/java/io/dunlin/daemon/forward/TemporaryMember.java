@@ -63,6 +63,8 @@ record TemporaryMember(SwarmMembership membership, EmbeddedNode node, String net
         }
         var settings =
                 SwarmMembership.Settings.temporary(access.name(), access.address(), progress, LinkOptions.DEFAULT);
+        // An attempt takes 20 seconds to fail if a firewall drops the packets.
+        progress.accept("joining the swarm through " + access.members().getFirst());
         boolean isReported = false;
         while (true) {
             try {

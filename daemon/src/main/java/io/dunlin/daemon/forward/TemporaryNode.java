@@ -238,7 +238,7 @@ public final class TemporaryNode implements ForwardingNode {
             }
             for (Problem problem : problemsOfRejectedPeers()) {
                 if (reported.add(problem.subject())) {
-                    errors.accept(problem.subject() + " " + problem.detail());
+                    errors.accept(problem.subject() + ": " + problem.detail());
                 }
             }
         }

@@ -237,7 +237,7 @@ class TemporaryNodeTest {
                     lines.add("failed");
                 }
             });
-            await(lines::toString, () -> lines.toString().contains("node old cannot reach this node"));
+            await(lines::toString, () -> lines.toString().contains("node old: cannot reach this node"));
         }
     }
 }

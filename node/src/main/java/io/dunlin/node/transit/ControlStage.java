@@ -107,6 +107,7 @@ final class ControlStage {
             return members.allows(member.node(), bytes, nowNanos);
         }
         // An IPv6 host chooses its addresses freely within a /64 prefix.
-        return unknownSources.allows(high == 0 ? low : high, bytes, nowNanos) && allUnknownSources.allows(0, bytes, nowNanos);
+        return unknownSources.allows(high == 0 ? low : high, bytes, nowNanos)
+                && allUnknownSources.allows(0, bytes, nowNanos);
     }
 }
