@@ -77,6 +77,7 @@ public final class Gossip implements AutoCloseable {
     private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean hasCalledSeeds;
+    private volatile List<String> seedErrors = List.of();
 
     /** The result of a join. */
     public record Joined(int answered, List<String> errors) {
@@ -250,6 +251,7 @@ public final class Gossip implements AutoCloseable {
     private void logFailedSeeds(Protocol.JoinResult result) {
         hasCalledSeeds = true;
         if (result.answered() == 0 && !closed.get()) {
+            seedErrors = List.copyOf(result.errors());
             LOG.warn("gossip {}: no seed has responded yet: {}", config.name(), result.errors());
         }
     }
@@ -264,6 +266,11 @@ public final class Gossip implements AutoCloseable {
      */
     public boolean hasCalledSeeds() {
         return hasCalledSeeds || config.seeds().isEmpty();
+    }
+
+    /** Returns why each seed failed in the initial join attempt, if all of them did and no other member is known. */
+    public List<String> seedErrors() {
+        return members().size() > 1 ? List.of() : seedErrors;
     }
 
     /**

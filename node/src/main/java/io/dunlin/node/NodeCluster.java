@@ -256,6 +256,16 @@ final class NodeCluster {
         return Optional.ofNullable(keys);
     }
 
+    /** Reports a node that has seeds, but has never joined its cluster. A swarm has its own check for this. */
+    List<Problem> joinProblems() {
+        ClusterMember member = context.member();
+        List<String> errors = member == null || managers != null ? List.of() : member.seedErrors();
+        return errors.isEmpty()
+                ? List.of()
+                : List.of(new Problem(
+                        Problem.NODE, "this node", "it has joined none of its seeds: " + errors.getFirst()));
+    }
+
     /** Implements {@link OverlayNode#waitsFor}. */
     List<String> waitsFor(BooleanSupplier isEncrypting) {
         var awaited = new ArrayList<String>();

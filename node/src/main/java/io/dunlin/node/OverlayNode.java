@@ -163,6 +163,7 @@ public final class OverlayNode implements AutoCloseable {
             shutdown.add(ShutdownSequence.Component.HEALTH, health::stop);
             this.cluster = new NodeCluster(
                     context, options, shutdown, managers, ENTROPY.get(), this::derive, this::encryptPaths);
+            report.include(cluster::joinProblems);
             report.include(new NodeProblems(
                     this,
                     context.errors(),

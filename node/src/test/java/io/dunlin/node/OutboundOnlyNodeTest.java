@@ -5,6 +5,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import io.dunlin.node.PathStatus.Kind;
@@ -100,6 +101,30 @@ class OutboundOnlyNodeTest {
                 () -> outboundOnly.health().problems().toString(),
                 () -> outboundOnly.health().problems().stream()
                         .anyMatch(problem -> problem.detail().contains("has no link to any member")));
+    }
+
+    @Test
+    void aNodeThatItsSeedRejectsHasAProblemUntilItJoins() throws Exception {
+        var otherKey = new byte[32];
+        otherKey[0] = 1;
+        OverlayNode seed = loopback.start(
+                loopback.config("a", "127.0.46.1").gossip(loopback.gossip("a").encrypted(KeyRing.of(otherKey))),
+                REACHABLE);
+        nodes.add(seed);
+        OverlayNode b = start("b", "127.0.46.2", REACHABLE);
+        await(this::describe, () -> b.health().problems().toString().contains("has joined none of its seeds"));
+        assertThat(seed.health().problems()).isEmpty();
+
+        nodes.remove(seed);
+        var port = seed.gossipAddress().orElseThrow().toString();
+        seed.close();
+        nodes.add(OverlayNode.start(
+                loopback.config("a", "127.0.46.1")
+                        .gossip(GossipConfig.named("a").listen(port).encrypted(KeyRing.of(new byte[32]))),
+                REACHABLE));
+        await(
+                this::describe,
+                () -> b.peers().find("a").isPresent() && b.health().problems().isEmpty());
     }
 
     private OverlayNode start(String name, String address, NodeOptions options) throws IOException {

@@ -335,6 +335,11 @@ public final class ClusterMember implements AutoCloseable {
         return !gossip.hasCalledSeeds();
     }
 
+    /** Returns why the seeds could not be joined, for as long as this member knows no other. */
+    public List<String> seedErrors() {
+        return gossip.seedErrors();
+    }
+
     /** Returns the number of alive or suspected members, including this one. */
     public int members() {
         return (int) gossip.members().stream()

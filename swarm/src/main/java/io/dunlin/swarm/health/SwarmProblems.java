@@ -57,7 +57,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                     new Problem(
                             Problem.NODE,
                             SELF,
-                            "no other node responds to gossip, so the managers consider this node down: check that the gossip port is open for UDP and TCP"));
+                            "no other node responds to gossip, so the managers consider this node down: check that a member is up, and that its gossip port is open for UDP and TCP"));
         }
         return problems;
     }
