@@ -149,6 +149,21 @@ public record ServiceSpec(
     }
 
     /**
+     * Restricts who may call the service, with rules in the syntax of {@link AccessRule}. Call this after the other
+     * setters.
+     *
+     * @throws IllegalArgumentException if a rule is invalid, or there are too many
+     */
+    public RestrictedServiceSpec allowFrom(String... rules) {
+        return policy(AccessPolicy.allowFrom(rules));
+    }
+
+    /** Sets the policy that says who may call the service. Call this after the other setters. */
+    public RestrictedServiceSpec policy(AccessPolicy policy) {
+        return new RestrictedServiceSpec(this, policy);
+    }
+
+    /**
      * Returns whether the two specifications are equivalent. Names are compared case-insensitively, and virtual IPs are
      * ignored if this specification has none.
      */
