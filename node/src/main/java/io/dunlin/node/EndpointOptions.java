@@ -1,8 +1,11 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.LegalName;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointOptions {
     /**
-     * The default options: no egress gateway, no address reservation, no DNS interception, and a device that the node
+     * The default options: no egress gateway, no address reservation, no DNS interception, no labels, and a device that the node
      * configures itself.
      */
-    public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false, false);
+    public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of());
 
     private final Gateway gateway;
     private final @Nullable String looseDevice;
     private final @Nullable String reservation;
     private final boolean isAnsweredAnywhere;
     private final boolean isIsolated;
+    private final Map<String, String> labels;
 
     private enum Gateway {
         NONE,
@@ -33,12 +37,14 @@ public final class EndpointOptions {
             @Nullable String looseDevice,
             @Nullable String reservation,
             boolean isAnsweredAnywhere,
-            boolean isIsolated) {
+            boolean isIsolated,
+            Map<String, String> labels) {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
         this.isAnsweredAnywhere = isAnsweredAnywhere;
         this.isIsolated = isIsolated;
+        this.labels = labels;
     }
 
     /**
@@ -48,12 +54,13 @@ public final class EndpointOptions {
      * reachable addresses.
      */
     public EndpointOptions gateway() {
-        return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
+        return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
     }
 
     /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
-        return new EndpointOptions(Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
+        return new EndpointOptions(
+                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
     }
 
     /**
@@ -64,7 +71,8 @@ public final class EndpointOptions {
      * @param name the initial name of the device, 1 to 15 characters
      */
     public EndpointOptions looseDevice(String name) {
-        return new EndpointOptions(gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated);
+        return new EndpointOptions(
+                gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated, labels);
     }
 
     /**
@@ -73,7 +81,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
-        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated);
+        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels);
     }
 
     /**
@@ -83,7 +91,7 @@ public final class EndpointOptions {
      * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
-        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated);
+        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels);
     }
 
     /**
@@ -91,7 +99,37 @@ public final class EndpointOptions {
      * they do not reach it. Published ports, the egress gateway and the workload's other networks keep working.
      */
     public EndpointOptions isolated() {
-        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true);
+        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels);
+    }
+
+    /**
+     * Adds a label, or replaces its value. Labels are announced to all nodes, where access rules can match them and
+     * servers can read them from a {@link Caller}. An endpoint has at most 16 labels, whose keys and values total at most
+     * 512 bytes of UTF-8.
+     *
+     * @param key 1 to 128 letters, digits, dots, slashes, underscores or hyphens, starting with a letter or digit
+     * @param value up to 255 bytes without control characters; may be empty
+     * @throws IllegalArgumentException if the label is invalid, or exceeds a limit
+     */
+    public EndpointOptions label(String key, String value) {
+        var all = new HashMap<>(labels);
+        all.put(key, value);
+        return labels(all);
+    }
+
+    /**
+     * Replaces all labels.
+     *
+     * @throws IllegalArgumentException as for {@link #label}
+     */
+    public EndpointOptions labels(Map<String, String> labels) {
+        return new EndpointOptions(
+                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, EndpointLabels.checked(labels));
+    }
+
+    /** Returns the endpoint's labels, as an immutable map. */
+    public Map<String, String> labels() {
+        return labels;
     }
 
     /** Returns whether the endpoint is isolated from the rest of its network. */
@@ -137,12 +175,13 @@ public final class EndpointOptions {
                 && Objects.equals(looseDevice, that.looseDevice)
                 && Objects.equals(reservation, that.reservation)
                 && isAnsweredAnywhere == that.isAnsweredAnywhere
-                && isIsolated == that.isIsolated;
+                && isIsolated == that.isIsolated
+                && labels.equals(that.labels);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated);
+        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
     }
 
     @Override
@@ -156,6 +195,7 @@ public final class EndpointOptions {
                 + (looseDevice == null ? "" : ", loose device " + looseDevice)
                 + (reservation == null ? "" : ", reservation " + reservation)
                 + (isAnsweredAnywhere ? ", answered anywhere" : "")
-                + (isIsolated ? ", isolated" : "");
+                + (isIsolated ? ", isolated" : "")
+                + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels));
     }
 }

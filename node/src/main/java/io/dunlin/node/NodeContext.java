@@ -6,6 +6,7 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.gateway.NodeGateway;
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.identity.Identities;
 import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.ExternalClients;
 import io.dunlin.node.path.ServiceFlows;
@@ -71,6 +72,7 @@ final class NodeContext {
 
     private final ExternalClients clients;
     private final IsolatedEndpoints isolated;
+    private final Identities identities = new Identities();
     private final StandIns standIns = new StandIns();
 
     /**
@@ -130,6 +132,7 @@ final class NodeContext {
         var refusals = new RejectionLog(config.name());
         this.services =
                 new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, onServicesChanged);
+        services.watchOwnEndpoints(identities);
         this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
         this.isolated = new IsolatedEndpoints(services.isolation(), names);
         shutdown.add(ShutdownSequence.Component.NAMES, names::close);
@@ -237,6 +240,7 @@ final class NodeContext {
      */
     void publishRoutes() {
         peers.vteps().publish(standIns::replace);
+        identities.publish(peers); // before the routes, so that no packet arrives from an endpoint without identity
         if (pendingRouteEdits.isEmpty() && !peers.hasChanges()) {
             return;
         }
@@ -353,6 +357,11 @@ final class NodeContext {
      */
     ExternalClients clients() {
         return clients;
+    }
+
+    /** Returns the identities of all endpoints. The caller must hold the lock, except to read a snapshot. */
+    Identities identities() {
+        return identities;
     }
 
     IsolatedEndpoints isolated() {

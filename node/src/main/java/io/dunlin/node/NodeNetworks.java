@@ -87,6 +87,12 @@ final class NodeNetworks {
             installClusterKeys(spec);
         }
         node.peers().opened(network.vni(), network.addresses());
+        node.identities()
+                .opened(
+                        network.vni(),
+                        network.addresses(),
+                        (endpoint, host, services, labels, addresses) ->
+                                new Caller(endpoint, host, spec, services, labels, addresses));
         node.names().opened(network.vni(), network.plan().gateways());
         node.gateway().opened(network.vni(), network.spec().subnets());
         node.route(network.plan()::writeRoutes);

@@ -18,6 +18,9 @@ import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +62,8 @@ public final class OverlayNetwork implements AutoCloseable {
     /** The accumulated traffic counters of endpoints that have been detached. */
     private Traffic detachedTraffic = Traffic.NONE;
 
-    private boolean closed;
+    /** Volatile for {@link #caller}, which must not answer for a later network with the same VNI. */
+    private volatile boolean closed;
 
     /**
      * Creates the network.
@@ -294,7 +298,8 @@ public final class OverlayNetwork implements AutoCloseable {
                     endpoint.addresses(),
                     ServiceRole.of(endpoint),
                     List.of(),
-                    options.reservation().orElse(""));
+                    options.reservation().orElse(""),
+                    options.labels());
             var attached = new Endpoint(this, endpoint, options, device, record);
             endpoints.put(endpoint.name(), attached);
             assign(
@@ -413,6 +418,29 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Returns a view of this network's endpoints on other nodes. Use it to list them or to wait for one to appear. */
     public NetworkPeers peers() {
         return new NetworkPeers(node, this);
+    }
+
+    /**
+     * Returns the endpoint at the other end of a connection or datagram that arrived through this network. Ask when the
+     * connection is accepted, because an address can later be allocated to another endpoint. Lock-free.
+     *
+     * @param remote the peer's address, such as {@link java.net.Socket#getRemoteSocketAddress}
+     * @return as for {@link #caller(InetAddress)}; also empty if the address is null, unresolved or not an IP address
+     */
+    public Optional<Caller> caller(@Nullable SocketAddress remote) {
+        return remote instanceof InetSocketAddress inet && !inet.isUnresolved()
+                ? caller(inet.getAddress())
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the endpoint that has an address in this network, on any node. Lock-free.
+     *
+     * @return the endpoint, or empty for a client of a published port, an ingress endpoint, a virtual IP, the gateway
+     *     address or an unknown address
+     */
+    public Optional<Caller> caller(InetAddress address) {
+        return closed ? Optional.empty() : node.identities().snapshot().caller(vni.value(), address);
     }
 
     /** Returns the local endpoint with the given name, or null. The caller must hold the node's lock. */
@@ -613,6 +641,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().closed(vni);
             node.gateway().closed(vni);
             node.services().closed(vni);
+            node.identities().closed(vni);
             node.publishRoutes(); // publish pending route changes before the network is removed
             node.route(node.peers().closed(vni));
             node.route(plan::removeRoutes);

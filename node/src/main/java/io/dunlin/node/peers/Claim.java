@@ -1,6 +1,7 @@
 package io.dunlin.node.peers;
 
 import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.RowKey;
 import java.util.Comparator;
 
 /**
@@ -24,6 +25,11 @@ public record Claim(boolean isRetained, long generation, String owner, String ke
 
     public Claim retained() {
         return new Claim(true, generation, owner, key, endpoint);
+    }
+
+    /** Returns whether this is its node's ingress endpoint, which connects on behalf of clients of published ports. */
+    public boolean isIngress() {
+        return !owner.isEmpty() && RowKey.name(key).equalsIgnoreCase(EndpointRecord.ingressName(owner));
     }
 
     /** Returns whether the two endpoints are announced by different nodes, neither of which has failed. */

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -306,6 +307,9 @@ public final class GossipedPeers implements RowConsumer {
     public void taken(Vni vni, List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             Claim best = claims.best(vni, address);
+            if (best != null) {
+                changed.add(new NetworkAddress(vni, address));
+            }
             if (best != null && !best.isRetained()) {
                 conflict(vni, address, localName, best.owner());
             }
@@ -339,13 +343,25 @@ public final class GossipedPeers implements RowConsumer {
         return !changed.isEmpty();
     }
 
+    /** Passes each address whose route may have changed since the previous {@link #writeRoutes} to the action. */
+    public void forEachChange(BiConsumer<Vni, IpAddress> action) {
+        changed.forEach(each -> action.accept(each.vni(), each.address()));
+    }
+
+    /** Returns the gossiped endpoint that an address is routed to, or null if there is none. */
+    public @Nullable Claim routedClaim(Vni vni, IpAddress address) {
+        return isRoutedByGossip(vni, address) ? claims.best(vni, address) : null;
+    }
+
+    private boolean isRoutedByGossip(Vni vni, IpAddress address) {
+        Addresses network = networks.get(vni);
+        return network != null && network.admits(address) && !network.isTaken(address);
+    }
+
     /** Writes the routes that have changed since the previous call. */
     public void writeRoutes(ForwardingTable.Edit table) {
         for (NetworkAddress networkAddress : changed) {
-            Addresses network = networks.get(networkAddress.vni());
-            if (network == null
-                    || !network.admits(networkAddress.address())
-                    || network.isTaken(networkAddress.address())) {
+            if (!isRoutedByGossip(networkAddress.vni(), networkAddress.address())) {
                 continue;
             }
             Route.Remote route = route(networkAddress);

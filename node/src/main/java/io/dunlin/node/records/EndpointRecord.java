@@ -4,13 +4,17 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
  * version 4, used for a backend that is starting or has closed TCP ports, adds:
  * flags (1): 1 starting │ closed ports: count (1), each: first (2), last (2)
+ * version 5, used for an endpoint with labels, even without a service, adds:
+ * labels: count (1), each, sorted by key: length (1), key │ length (1), value
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
@@ -36,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param role the endpoint's role as a backend, or null if it is not a backend
  * @param additionalServices up to {@value #MAX_ADDITIONAL_SERVICES} additional services for which the endpoint has the same role
  * @param reservation the name to which the addresses are allocated, or an empty string for the endpoint's own name
+ * @param labels the endpoint's own labels, within the limits of {@link EndpointOptions#label}
  */
 public record EndpointRecord(
         Vni vni,
@@ -43,7 +50,8 @@ public record EndpointRecord(
         List<IpAddress> addresses,
         @Nullable ServiceRole role,
         List<String> additionalServices,
-        String reservation) {
+        String reservation,
+        Map<String, String> labels) {
     public static final String TABLE = "endpoint";
 
     /**
@@ -56,6 +64,7 @@ public record EndpointRecord(
     private static final int WITH_ROLE = 2;
     private static final int WITH_ADDITIONAL_SERVICES = 3;
     private static final int WITH_READINESS = 4;
+    private static final int WITH_LABELS = 5;
 
     private static final int STARTING = 1;
 
@@ -86,6 +95,18 @@ public record EndpointRecord(
                     + " for a backend of " + (role == null ? "no service" : role.service()) + ": expected at most "
                     + MAX_ADDITIONAL_SERVICES);
         }
+        labels = validLabels(labels);
+    }
+
+    /** Creates a record for an endpoint without labels. */
+    public EndpointRecord(
+            Vni vni,
+            long mac,
+            List<IpAddress> addresses,
+            @Nullable ServiceRole role,
+            List<String> additionalServices,
+            String reservation) {
+        this(vni, mac, addresses, role, additionalServices, reservation, Map.of());
     }
 
     /**
@@ -98,7 +119,12 @@ public record EndpointRecord(
 
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation);
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels);
+    }
+
+    /** Returns a copy of this record with the given labels. */
+    public EndpointRecord withLabels(Map<String, String> labels) {
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels);
     }
 
     /** Returns the name of a node's ingress endpoints, by which other nodes recognize them. */
@@ -122,11 +148,9 @@ public record EndpointRecord(
 
     public Bytes encode() {
         Readiness readiness = role == null ? Readiness.READY : role.readiness();
-        boolean hasReadiness = !readiness.equals(Readiness.READY);
-        boolean hasMore = hasReadiness || !additionalServices.isEmpty() || !reservation.isEmpty();
-        int version = hasMore ? WITH_ADDITIONAL_SERVICES : role == null ? WITHOUT_ROLE : WITH_ROLE;
+        int version = oldestSufficientVersion(readiness);
         var out = new RecordWriter()
-                .number(hasReadiness ? WITH_READINESS : version, 1)
+                .number(version, 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(mac, MAC_BYTES)
                 .addresses(addresses);
@@ -135,22 +159,39 @@ public record EndpointRecord(
                     .number(role.weight(), 1)
                     .number(STATES.indexOf(role.state()), 1)
                     .number(role.drain().toMillis(), DRAIN_BYTES);
-        } else if (hasMore) {
+        } else if (version >= WITH_ROLE) {
             out.string("");
         }
-        if (hasMore) {
+        if (version >= WITH_ADDITIONAL_SERVICES) {
             out.number(additionalServices.size(), 1);
             additionalServices.forEach(out::string);
             out.string(reservation);
         }
-        if (hasReadiness) {
+        if (version >= WITH_READINESS) {
             out.number(readiness.isStarting() ? STARTING : 0, 1)
                     .number(readiness.closedPorts().size(), 1);
             readiness
                     .closedPorts()
                     .forEach(range -> out.number(range.first(), PORT_BYTES).number(range.last(), PORT_BYTES));
         }
+        if (version >= WITH_LABELS) {
+            out.number(labels.size(), 1);
+            new TreeMap<>(labels).forEach((key, value) -> out.string(key).string(value));
+        }
         return out.bytes();
+    }
+
+    private int oldestSufficientVersion(Readiness readiness) {
+        if (!labels.isEmpty()) {
+            return WITH_LABELS;
+        }
+        if (!readiness.equals(Readiness.READY)) {
+            return WITH_READINESS;
+        }
+        if (!additionalServices.isEmpty() || !reservation.isEmpty()) {
+            return WITH_ADDITIONAL_SERVICES;
+        }
+        return role == null ? WITHOUT_ROLE : WITH_ROLE;
     }
 
     /** Decodes a record, or returns empty if the bytes are malformed. */
@@ -160,7 +201,7 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_READINESS) : null;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_LABELS) : null;
         List<String> additionalServices =
                 version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
         String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
@@ -168,11 +209,36 @@ public record EndpointRecord(
             Readiness readiness = readReadiness(in);
             role = role == null ? null : role.readiness(readiness);
         }
-        boolean hasValidLength = version > WITH_READINESS || version >= WITHOUT_ROLE && in.isAtEnd();
+        Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();
+        boolean hasValidLength = version > WITH_LABELS || version >= WITHOUT_ROLE && in.isAtEnd();
         boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
-                ? Optional.of(new EndpointRecord(new Vni(vni), mac, addresses, role, additionalServices, reservation))
+                ? Optional.of(
+                        new EndpointRecord(new Vni(vni), mac, addresses, role, additionalServices, reservation, labels))
                 : Optional.empty();
+    }
+
+    private static Map<String, String> readLabels(RecordReader in) {
+        int count = (int) in.number(1);
+        var labels = new HashMap<String, String>();
+        for (int i = 0; i < count && !in.isMalformed(); i++) {
+            if (labels.put(in.string(), in.string()) != null) {
+                in.markMalformed();
+            }
+        }
+        try {
+            return validLabels(labels);
+        } catch (IllegalArgumentException e) {
+            in.markMalformed();
+            return Map.of();
+        }
+    }
+
+    /** Returns an immutable copy of the labels, if a local endpoint could have them too. */
+    private static Map<String, String> validLabels(Map<String, String> labels) {
+        return labels.isEmpty()
+                ? Map.of()
+                : EndpointOptions.DEFAULT.labels(labels).labels();
     }
 
     private static Readiness readReadiness(RecordReader in) {

@@ -26,6 +26,7 @@ import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -72,6 +73,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final ServiceDefinitions definitions = new ServiceDefinitions();
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final EndpointClaims endpoints = new EndpointClaims();
+    private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
@@ -284,13 +286,22 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     // Endpoints.
 
+    /** Registers a watcher for local and statically configured endpoints, and for changes of their records. */
+    public void watchOwnEndpoints(GossipedPeers.EndpointWatcher watcher) {
+        ownEndpointWatchers.add(watcher);
+    }
+
     /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
-        entered(new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint));
+        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        entered(claim);
+        ownEndpointWatchers.forEach(watcher -> watcher.entered(claim));
     }
 
     public void detached(String owner, String name, EndpointRecord endpoint) {
-        left(new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint));
+        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        left(claim);
+        ownEndpointWatchers.forEach(watcher -> watcher.left(claim));
     }
 
     @Override
@@ -308,8 +319,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     private void countIngress(Claim claim, int change) {
-        if (!claim.isRetained()
-                && RowKey.name(claim.key()).equalsIgnoreCase(EndpointRecord.ingressName(claim.owner()))) {
+        if (!claim.isRetained() && claim.isIngress()) {
             isolation.countIngress(claim.endpoint().vni(), claim.endpoint().addresses(), change);
         }
     }

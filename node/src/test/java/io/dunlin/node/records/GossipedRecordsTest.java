@@ -190,7 +190,7 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("02" + SERVICE.substring(2) + "cafe")))
                 .contains(SERVICE_RECORD);
@@ -213,7 +213,8 @@ class GossipedRecordsTest {
     void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
-        assertThat(EndpointRecord.decode(bytes("05" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "cafe")))
+        assertThat(EndpointRecord.decode(
+                        bytes("06" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + "cafe")))
                 .contains(ENDPOINT_RECORD);
     }
 
@@ -244,7 +245,8 @@ class GossipedRecordsTest {
 
     @Test
     void unknownValuesOfALaterVersionMapToSafeDefaults() {
-        String paused = "05" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000";
+        String paused =
+                "06" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
         assertThat(EndpointRecord.decode(bytes(paused)).orElseThrow().role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));
         String later = SERVICE.replaceFirst("^010202", "020203").replaceFirst("011f90", "031f90");

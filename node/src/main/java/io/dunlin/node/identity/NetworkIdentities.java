@@ -1,0 +1,167 @@
+package io.dunlin.node.identity;
+
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.peers.Claim;
+import io.dunlin.node.peers.GossipedPeers;
+import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.RowKey;
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
+final class NetworkIdentities {
+    private final Vni vni;
+    private final GossipedPeers.Addresses addresses;
+    private final CallerFactory callers;
+
+    /** The local and static endpoints, which take precedence over gossiped ones. */
+    private final Map<IpAddress, Claim> own = new HashMap<>();
+
+    private final Map<String, Map<String, String>> labelsByService = new HashMap<>();
+
+    /** This network's part of the table, which cannot be iterated by network. */
+    private final Map<IpAddress, Identity> published = new HashMap<>();
+
+    // These two sets are replaced instead of cleared, because a HashSet keeps the capacity of its largest burst.
+    private Set<IpAddress> changed = new HashSet<>();
+    private Set<String> relabeled = new HashSet<>();
+
+    NetworkIdentities(Vni vni, GossipedPeers.Addresses addresses, CallerFactory callers) {
+        this.vni = vni;
+        this.addresses = addresses;
+        this.callers = callers;
+    }
+
+    void addOwn(Claim claim) {
+        for (IpAddress address : claim.endpoint().addresses()) {
+            own.put(address, claim);
+            changed.add(address);
+        }
+    }
+
+    void removeOwn(Claim claim) {
+        for (IpAddress address : claim.endpoint().addresses()) {
+            own.remove(address);
+            changed.add(address);
+        }
+    }
+
+    void changed(IpAddress address) {
+        changed.add(address);
+    }
+
+    void setLabels(String service, Map<String, String> labels) {
+        String name = service.toLowerCase(Locale.ROOT);
+        Map<String, String> copy = Map.copyOf(labels);
+        if (!copy.equals(labelsByService.getOrDefault(name, Map.of()))) {
+            labelsByService.compute(name, (_, _) -> copy.isEmpty() ? null : copy);
+            relabeled.add(name);
+        }
+    }
+
+    boolean hasChanges() {
+        return !changed.isEmpty() || !relabeled.isEmpty();
+    }
+
+    /** Writes the identities that have changed since the previous call, and returns whether there were any. */
+    boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers) {
+        if (!relabeled.isEmpty()) {
+            published.forEach((address, identity) -> {
+                if (!Collections.disjoint(relabeled, identity.services())) {
+                    changed.add(address);
+                }
+            });
+            relabeled = new HashSet<>();
+        }
+        boolean isModified = false;
+        for (IpAddress address : changed) {
+            Claim claim = claimant(address, peers);
+            isModified |= replace(table, address, claim == null ? null : identityOf(claim));
+        }
+        changed = new HashSet<>();
+        return isModified;
+    }
+
+    void removeAll(AddressMap.Edit<Identity> table) {
+        published.keySet().forEach(address -> table.remove(vni.value(), address.high(), address.low()));
+    }
+
+    private boolean replace(AddressMap.Edit<Identity> table, IpAddress address, @Nullable Identity identity) {
+        if (Objects.equals(identity, published.get(address))) {
+            return false;
+        }
+        if (identity == null) {
+            published.remove(address);
+            table.remove(vni.value(), address.high(), address.low());
+        } else {
+            published.put(address, identity);
+            table.put(vni.value(), address.high(), address.low(), identity);
+        }
+        return true;
+    }
+
+    /** Returns the endpoint that the address is routed to, or null if there is none. */
+    private @Nullable Claim claimant(IpAddress address, GossipedPeers peers) {
+        Claim claim = own.get(address);
+        return claim != null ? claim : peers.routedClaim(vni, address);
+    }
+
+    /**
+     * Returns the identity of an endpoint, reusing the published instance if nothing has changed. Returns null if
+     * another node announced an invalid name, which must not reach logs and applications.
+     */
+    private @Nullable Identity identityOf(Claim claim) {
+        String name = RowKey.name(claim.key());
+        if (!LegalName.isLegal(name) || !claim.owner().isEmpty() && !LegalName.isLegal(claim.owner())) {
+            return null;
+        }
+        Identity current = claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(name, claim);
+        for (IpAddress address : claim.endpoint().addresses()) {
+            Identity existing = published.get(address);
+            if (existing != null && existing.isEquivalentTo(current)) {
+                return existing;
+            }
+        }
+        return current;
+    }
+
+    private Identity workload(String name, Claim claim) {
+        EndpointRecord endpoint = claim.endpoint();
+        List<String> services = endpoint.services().stream()
+                .map(service -> service.toLowerCase(Locale.ROOT))
+                .distinct()
+                .toList();
+        List<IpAddress> assignable =
+                endpoint.addresses().stream().filter(addresses::admits).toList();
+        return Identity.of(
+                callers.create(name, claim.owner(), services, labelsOf(endpoint.labels(), services), assignable));
+    }
+
+    /**
+     * Merges the labels. Those of a service override the endpoint's own, and those of an earlier service override those
+     * of a later one. In the common case of a single source, all backends share that source's map.
+     */
+    private Map<String, String> labelsOf(Map<String, String> ownLabels, List<String> services) {
+        Map<String, String> merged = ownLabels;
+        for (String service : services.reversed()) {
+            Map<String, String> inherited = labelsByService.getOrDefault(service, Map.of());
+            if (merged.isEmpty()) {
+                merged = inherited;
+            } else if (!inherited.isEmpty()) {
+                merged = new HashMap<>(merged);
+                merged.putAll(inherited);
+            }
+        }
+        return merged;
+    }
+}
