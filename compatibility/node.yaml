@@ -54,6 +54,7 @@ networks:
     subnets: [10.0.0.0/24, "fd00:a::/64"]
     encrypted: true
     internal: true
+    multicast: true
     gateway: false
     mtu: 1300
     endpoints:

@@ -757,6 +757,7 @@ components:
         mtu: {type: integer}
         encrypted: {type: boolean}
         internal: {type: boolean}
+        multicast: {type: boolean, description: "Omitted if false"}
         endpoints: {type: integer}
         madeBy: {type: string}
         swarm: {$ref: '#/components/schemas/OfSwarm'}
@@ -1028,6 +1029,7 @@ components:
         ranges: {type: array, items: {type: string}}
         encrypted: {type: boolean}
         internal: {type: boolean}
+        multicast: {type: boolean}
         gateway: {type: boolean}
         attachable: {type: boolean}
         ingress: {type: boolean}

@@ -10,6 +10,7 @@ import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
@@ -74,6 +75,7 @@ final class NetworkCommand extends CommandGroup {
     static final class Create extends ClientCommand {
         private static final String ENCRYPTED = "encrypted";
         private static final String GATEWAY = "gateway";
+        private static final String MULTICAST = "multicast";
         private static final String UNDERLAY_MTU = "com.docker.network.driver.mtu=";
 
         @Parameters(
@@ -97,6 +99,7 @@ final class NetworkCommand extends CommandGroup {
                 description = {
                     "Set a driver option. Repeatable.",
                     "encrypted: encrypt all of the network's traffic on the underlay.",
+                    "multicast: carry IPv4 and IPv6 multicast, and IPv4 broadcast.",
                     "gateway: route external traffic of this node's endpoints through the node, unless they already have a default route.",
                     "com.docker.network.driver.mtu=N: set the underlay MTU in bytes (swarm only)."
                 })
@@ -174,9 +177,9 @@ final class NetworkCommand extends CommandGroup {
 
         private boolean isEncrypted() {
             for (String option : options) {
-                if (!option.equals(ENCRYPTED) && !option.equals(GATEWAY) && !option.startsWith(UNDERLAY_MTU)) {
-                    throw new BadInput("invalid --opt " + option + ": expected " + ENCRYPTED + ", " + GATEWAY + " or "
-                            + UNDERLAY_MTU + "N");
+                if (!List.of(ENCRYPTED, MULTICAST, GATEWAY).contains(option) && !option.startsWith(UNDERLAY_MTU)) {
+                    throw new BadInput("invalid --opt " + option + ": expected " + ENCRYPTED + ", " + MULTICAST + ", "
+                            + GATEWAY + " or " + UNDERLAY_MTU + "N");
                 }
             }
             return options.contains(ENCRYPTED);
@@ -184,7 +187,10 @@ final class NetworkCommand extends CommandGroup {
 
         private CreateNetwork request() {
             var swarm = new NetworkJson.SwarmOptions(gateways, ranges, isIngress, labels, underlayMtu());
-            return new CreateNetwork(NetworkJson.of(networkSpec, options.contains(GATEWAY), isAttachable, swarm));
+            NetworkOptions networkOptions =
+                    options.contains(MULTICAST) ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
+            return new CreateNetwork(
+                    NetworkJson.of(networkSpec, networkOptions, options.contains(GATEWAY), isAttachable, swarm));
         }
 
         /** Returns the last MTU given with {@code --opt}, or 0 if there is none. */

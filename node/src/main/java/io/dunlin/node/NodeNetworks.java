@@ -72,8 +72,13 @@ final class NodeNetworks {
      * network. Must be called inside {@link NodeContext#change}.
      *
      * @param spec the complete specification of a network that the node is not yet attached to
+     * @throws IllegalStateException if the network lacks one of the requested options
      */
-    OverlayNetwork add(NetworkSpec spec) {
+    OverlayNetwork add(NetworkSpec spec, NetworkOptions requested) {
+        if (requested.hasMulticast() && !node.addresses().options(spec.name()).hasMulticast()) {
+            throw new IllegalStateException("network \"" + spec.name() + "\" exists without multicast, which cannot be"
+                    + " enabled later: omit the option, or create another network with it");
+        }
         var network = new OverlayNetwork(
                 node,
                 this,

@@ -45,6 +45,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private final NodeContext node;
     private final NodeNetworks siblings;
     private final NetworkSpec spec;
+    private final NetworkOptions options;
     private final Vni vni;
     private final int mtu;
     private final SubnetPlan plan;
@@ -75,6 +76,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.node = node;
         this.siblings = siblings;
         this.spec = spec;
+        this.options = node.addresses().options(spec.name());
         this.vni = Objects.requireNonNull(spec.vni());
         this.mtu = mtu;
         this.plan = new SubnetPlan(spec, node.addresses().gateways(spec.name()), mtu);
@@ -87,6 +89,11 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Returns the specification, including the allocated VNI and subnets. */
     public NetworkSpec spec() {
         return spec;
+    }
+
+    /** Returns the options, including those inherited from the existing network. */
+    public NetworkOptions options() {
+        return options;
     }
 
     /** Returns when the network was created, by its owner's clock. The result is empty in a swarm. */

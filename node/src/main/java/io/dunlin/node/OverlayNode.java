@@ -280,7 +280,19 @@ public final class OverlayNode implements AutoCloseable {
      *     the pools are exhausted, or the node is closed
      */
     public OverlayNetwork network(NetworkSpec spec) {
-        return networks(List.of(spec)).getFirst();
+        return network(spec, NetworkOptions.DEFAULT);
+    }
+
+    /**
+     * Like {@link #network(NetworkSpec)}, but creates the network with the given options. If the network exists, the
+     * node inherits its options.
+     *
+     * @throws IllegalArgumentException as for {@link #network(NetworkSpec)}
+     * @throws IllegalStateException as for {@link #network(NetworkSpec)}, or if the network exists without a requested
+     *     option
+     */
+    public OverlayNetwork network(NetworkSpec spec, NetworkOptions options) {
+        return networks(List.of(spec), Map.of(spec.name(), options)).getFirst();
     }
 
     /**
@@ -291,19 +303,30 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException as for {@link #network}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs) {
+        return networks(specs, Map.of());
+    }
+
+    /**
+     * Like {@link #networks(List)}, but with options.
+     *
+     * @param options the options by network name; a network that is absent has {@link NetworkOptions#DEFAULT}
+     * @throws IllegalArgumentException as for {@link #network(NetworkSpec, NetworkOptions)}
+     * @throws IllegalStateException as for {@link #network(NetworkSpec, NetworkOptions)}
+     */
+    public List<OverlayNetwork> networks(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
         synchronized (context.lock()) {
             requireOpen();
             specs.forEach(networks::requireNew);
         }
         AddressAuthority authority = context.addresses();
-        List<NetworkSpec> resolved = authority.open(specs); // outside the lock, because it may block
+        List<NetworkSpec> resolved = authority.open(specs, options); // outside the lock, because it may block
         var created = new ArrayList<OverlayNetwork>();
         try {
             return context.change(() -> {
                 requireOpen();
                 for (NetworkSpec spec : resolved) {
                     networks.requireNew(spec);
-                    created.add(networks.add(spec));
+                    created.add(networks.add(spec, options.getOrDefault(spec.name(), NetworkOptions.DEFAULT)));
                 }
                 return List.copyOf(created);
             });

@@ -206,7 +206,8 @@ public final class AgentNode {
 
     private FileReload openNetworks(OverlayNode node, NodePlan plan, String name) throws IOException {
         NodePlan complete = plan.networks().isEmpty()
-                ? plan.networks(List.of(DesiredNetwork.empty(Origin.file(""), options.networkSpec(name))))
+                ? plan.networks(List.of(
+                        DesiredNetwork.empty(Origin.file(""), options.networkSpec(name), options.networkOptions())))
                 : plan;
         var loop = new ReconcileLoop();
         resources.add(loop);
@@ -225,6 +226,11 @@ public final class AgentNode {
         if (options.isEncrypted() && !spec.isEncrypted()) {
             throw new IOException(
                     "network \"" + spec.name() + "\" is not encrypted, but the option encrypted requires it");
+        }
+        if (options.hasMulticast() && !network.options().hasMulticast()) {
+            throw new IOException(
+                    "network \"" + spec.name() + "\" has no multicast, but the option multicast requires it:"
+                            + " add \"multicast: true\" to the network in the configuration file");
         }
         if (spec.isEncrypted() && node.keys().isEmpty() && plan.associations().equals(SecurityAssociations.NONE)) {
             throw new IOException("network \"" + spec.name()

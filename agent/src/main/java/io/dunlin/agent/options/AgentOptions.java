@@ -7,6 +7,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param isEncrypted whether the network must be encrypted
+ * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
  * @param tokenFile a swarm's join token. Without {@code state}, the node is temporary
  * @param state the directory for the swarm membership, or for the addresses that this node allocates
@@ -43,6 +45,7 @@ public record AgentOptions(
         List<String> join,
         Optional<String> service,
         boolean isEncrypted,
+        boolean hasMulticast,
         Optional<Path> keyFile,
         Optional<Path> tokenFile,
         Optional<Path> state,
@@ -67,6 +70,8 @@ public record AgentOptions(
                 values.all(Option.JOIN, AgentOptions::member),
                 values.one(Option.SERVICE, text -> hostName("service", text)),
                 values.one(Option.ENCRYPTED, text -> isFirst(text, "true", "false"))
+                        .orElse(false),
+                values.one(Option.MULTICAST, text -> isFirst(text, "true", "false"))
                         .orElse(false),
                 values.one(Option.KEY_FILE, AgentOptions::secretFile),
                 values.one(Option.TOKEN_FILE, AgentOptions::secretFile),
@@ -116,6 +121,11 @@ public record AgentOptions(
     /** Returns what the options require of the network with the given name. */
     public NetworkSpec networkSpec(String networkName) {
         return new NetworkSpec(networkName, null, subnets, isEncrypted, false, 0);
+    }
+
+    /** Returns the options that the network must have, and is created with. */
+    public NetworkOptions networkOptions() {
+        return hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
     }
 
     /** Returns the addresses to join through. */

@@ -9,6 +9,7 @@ enum Option {
     JOIN("host1"),
     SERVICE("web"),
     ENCRYPTED("true"),
+    MULTICAST("true"),
     KEY_FILE("cluster.key"),
     TOKEN_FILE("worker.token"),
     STATE("/var/lib/web/dunlin"),
@@ -39,6 +40,11 @@ enum Option {
 
     String example() {
         return example;
+    }
+
+    /** Returns whether the option may be given without a value, which then is {@code true}. */
+    boolean isFlag() {
+        return this == ENCRYPTED || this == MULTICAST;
     }
 
     boolean isRepeatable() {

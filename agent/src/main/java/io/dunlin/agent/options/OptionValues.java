@@ -84,7 +84,7 @@ final class OptionValues {
         if (option == null) {
             throw unknown(key, equals < 0 ? previous : null);
         }
-        String value = equals >= 0 ? item.substring(equals + 1).strip() : option == Option.ENCRYPTED ? "true" : "";
+        String value = equals >= 0 ? item.substring(equals + 1).strip() : option.isFlag() ? "true" : "";
         if (value.isEmpty()) {
             throw new BadInput("option " + key + " needs a value, as in " + key + "=" + option.example());
         }

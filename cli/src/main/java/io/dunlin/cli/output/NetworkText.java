@@ -34,6 +34,7 @@ public final class NetworkText {
         return Stream.of(
                         network.encrypted() ? "encrypted" : "",
                         network.internal() ? "internal" : "",
+                        network.multicast() ? "multicast" : "",
                         swarm != null && swarm.attachable() ? "attachable" : "",
                         swarm != null && swarm.ingress() ? "ingress" : "")
                 .filter(option -> !option.isEmpty())

@@ -7,6 +7,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.KeysConfig;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
@@ -202,6 +203,7 @@ public final class NodeFile {
                         "subnets",
                         "encrypted",
                         "internal",
+                        "multicast",
                         "gateway",
                         "mtu",
                         "endpoints",
@@ -329,6 +331,8 @@ public final class NodeFile {
         boolean isInternal =
                 from.optional("internal", "true", NodeFile::parseBoolean).orElse(false);
         var spec = validated(from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
+        boolean hasMulticast =
+                from.optional("multicast", "true", NodeFile::parseBoolean).orElse(false);
         boolean hasGateway =
                 from.optional("gateway", "true", NodeFile::parseBoolean).orElse(false);
         var endpoints = from
@@ -361,6 +365,7 @@ public final class NodeFile {
         return new DesiredNetwork(
                 Origin.file(from.location()),
                 spec,
+                hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT,
                 hasGateway,
                 endpoints,
                 remotes,

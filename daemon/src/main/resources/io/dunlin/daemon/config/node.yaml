@@ -69,6 +69,7 @@ networks:
     subnets: [10.0.0.0/24, "fd00:a::/64"]   # default: from the pools
     encrypted: true          # default: false; the same on all hosts
     internal: true           # default: false; true: DNS queries are not forwarded upstream
+    multicast: true          # default: false; true: the network carries multicast and broadcast
     gateway: false           # true: endpoints reach the outside through this node, unless they have a default route
     mtu: 1408                # default: the underlay MTU minus the encapsulation overhead
     endpoints:               # attached on this host

@@ -23,6 +23,7 @@ import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -58,6 +59,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
         file = file.networks(List.of(new DesiredNetwork(
                 Origin.file("node.yaml:3: "),
                 network,
+                NetworkOptions.DEFAULT,
                 false,
                 endpoints.stream()
                         .map(each -> new DesiredNetwork.Endpoint(Origin.file("node.yaml:4: "), each))
@@ -144,7 +146,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
         assertThat(ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND.internal()))))
                         .networks())
                 .containsExactly(new NetworksReply.Network(
-                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, 0, "command", null));
+                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", null));
         refuses(
                 client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))),
                 "network \"backend\" is already defined (created by a command): use a unique name");

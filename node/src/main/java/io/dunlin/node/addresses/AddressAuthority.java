@@ -1,5 +1,6 @@
 package io.dunlin.node.addresses;
 
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -24,6 +25,21 @@ public interface AddressAuthority {
      *     node is then attached to none of the networks
      */
     List<NetworkSpec> open(List<NetworkSpec> requested);
+
+    /**
+     * Like {@link #open(List)}, but also requests options. An authority that only attaches the node to existing
+     * networks need not override this method: the node compares the request with {@link #options} afterwards.
+     *
+     * @param options the requested options by network name; a network that is absent requests none
+     */
+    default List<NetworkSpec> open(List<NetworkSpec> requested, Map<String, NetworkOptions> options) {
+        return open(requested);
+    }
+
+    /** Returns the options of an open network, including those that it inherited. Does not block. */
+    default NetworkOptions options(String network) {
+        return NetworkOptions.DEFAULT;
+    }
 
     /** Returns the gateway addresses of an open network, except those that are the first address of their subnet. */
     default List<IpAddress> gateways(String network) {

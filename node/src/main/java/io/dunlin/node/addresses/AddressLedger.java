@@ -26,6 +26,7 @@ import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.addresses.AddressMessage.Attempt;
 import io.dunlin.node.records.NetworkRecord;
@@ -126,7 +127,7 @@ final class AddressLedger {
     /**
      * Creates a network owned by this node, allocating its VNI and subnets from the pools unless they are specified.
      */
-    Result<NetworkRecord> create(NetworkSpec requested) {
+    Result<NetworkRecord> create(NetworkSpec requested, NetworkOptions options) {
         removeNetwork(requested.name());
         // retry the claims of known networks, because a claim that was rejected earlier may succeed now
         networks.forEach(this::claim);
@@ -153,7 +154,8 @@ final class AddressLedger {
                 }
             }
         }
-        var record = new NetworkRecord(vni, subnets, requested.isEncrypted(), requested.isInternal(), self, since);
+        var record = new NetworkRecord(
+                vni, subnets, requested.isEncrypted(), requested.isInternal(), options.hasMulticast(), self, since);
         learn(requested.name(), record);
         return new Granted<>(record);
     }

@@ -1,6 +1,7 @@
 package io.dunlin.node.addresses;
 
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.addresses.AddressMessage.Attempt;
 import io.dunlin.node.addresses.AddressMessage.Content;
@@ -77,8 +78,8 @@ final class AddressProtocol {
         definitions.start();
     }
 
-    void open(NetworkSpec requested, Consumer<NetworkDefinitions.Outcome> done) {
-        definitions.open(requested, done, now());
+    void open(NetworkSpec requested, NetworkOptions options, Consumer<NetworkDefinitions.Outcome> done) {
+        definitions.open(requested, options, done, now());
     }
 
     void close(String network) {

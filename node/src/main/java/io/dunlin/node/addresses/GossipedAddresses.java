@@ -9,6 +9,7 @@ import io.dunlin.ipam.MalformedStateException;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PoolsConfig;
@@ -33,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -59,6 +61,7 @@ public final class GossipedAddresses implements AddressAuthority {
 
     private final Agent<Bytes> agent;
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+    private final Map<String, NetworkOptions> openOptions = new ConcurrentHashMap<>();
 
     private GossipedAddresses(
             String self, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
@@ -201,17 +204,28 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     public List<NetworkSpec> open(List<NetworkSpec> requested) {
+        return open(requested, Map.of());
+    }
+
+    @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
+    public List<NetworkSpec> open(List<NetworkSpec> requested, Map<String, NetworkOptions> options) {
+        Function<NetworkSpec, NetworkOptions> optionsOf =
+                spec -> options.getOrDefault(spec.name(), NetworkOptions.DEFAULT);
         List<CompletableFuture<NetworkDefinitions.Outcome>> results = requested.stream()
-                .map(each -> this.<NetworkDefinitions.Outcome>submit(done -> protocol.open(each, done)))
+                .map(each -> this.<NetworkDefinitions.Outcome>submit(
+                        done -> protocol.open(each, optionsOf.apply(each), done)))
                 .toList();
         var opened = new ArrayList<NetworkSpec>();
         try {
             for (int i = 0; i < requested.size(); i++) {
                 NetworkSpec each = requested.get(i);
                 switch (await("network \"" + each.name() + "\"", results.get(i))) {
-                    case NetworkDefinitions.Outcome.Opened(var record) -> opened.add(record.complete(each));
+                    case NetworkDefinitions.Outcome.Opened(var record) -> {
+                        opened.add(record.complete(each));
+                        openOptions.put(each.name(), record.complete(optionsOf.apply(each)));
+                    }
                     case NetworkDefinitions.Outcome.Refused(var reason) ->
                         throw new IllegalStateException("network \"" + each.name() + "\" " + reason);
                 }
@@ -225,7 +239,13 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
+    public NetworkOptions options(String network) {
+        return openOptions.getOrDefault(network, NetworkOptions.DEFAULT);
+    }
+
+    @Override
     public void close(String network) {
+        openOptions.remove(network);
         agent.execute(() -> protocol.close(network));
     }
 

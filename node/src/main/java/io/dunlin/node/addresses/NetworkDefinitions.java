@@ -7,6 +7,7 @@ import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.records.NetworkRecord;
@@ -58,6 +59,7 @@ final class NetworkDefinitions {
 
     private static final class PendingJoin {
         final NetworkSpec requested;
+        final NetworkOptions options;
         final Consumer<Outcome> done;
 
         @Nullable
@@ -65,8 +67,9 @@ final class NetworkDefinitions {
 
         long announcedAt;
 
-        PendingJoin(NetworkSpec requested, Consumer<Outcome> done) {
+        PendingJoin(NetworkSpec requested, NetworkOptions options, Consumer<Outcome> done) {
             this.requested = requested;
+            this.options = options;
             this.done = done;
         }
     }
@@ -99,12 +102,12 @@ final class NetworkDefinitions {
 
     // Requests.
 
-    void open(NetworkSpec requested, Consumer<Outcome> done, long now) {
+    void open(NetworkSpec requested, NetworkOptions options, Consumer<Outcome> done, long now) {
         if (open.containsKey(requested.name()) || pendingJoins.containsKey(requested.name())) {
             done.accept(new Outcome.Refused("is already being opened"));
             return;
         }
-        pendingJoins.put(requested.name(), new PendingJoin(requested, done));
+        pendingJoins.put(requested.name(), new PendingJoin(requested, options, done));
         tick(now);
     }
 
@@ -264,7 +267,7 @@ final class NetworkDefinitions {
     private void begin(PendingJoin opening, @Nullable NetworkRecord existing, long now) {
         NetworkSpec requested = opening.requested;
         if (existing != null) {
-            String mismatch = mismatch(requested, existing);
+            String mismatch = mismatch(requested, opening.options, existing);
             if (mismatch == null) {
                 finish(opening, existing, now);
                 return;
@@ -281,7 +284,7 @@ final class NetworkDefinitions {
         } else if (!requested.isWhole() && !knowsCluster(now)) {
             return;
         }
-        switch (ledger.create(requested)) {
+        switch (ledger.create(requested, opening.options)) {
             case Granted<NetworkRecord>(NetworkRecord created)
             when requested.isWhole() -> finish(opening, created, now);
             case Granted<NetworkRecord>(NetworkRecord created) -> {
@@ -297,7 +300,7 @@ final class NetworkDefinitions {
     }
 
     /** Describes how an existing network differs from the requested one, or returns null if it matches. */
-    private static @Nullable String mismatch(NetworkSpec requested, NetworkRecord existing) {
+    private static @Nullable String mismatch(NetworkSpec requested, NetworkOptions options, NetworkRecord existing) {
         boolean isVni = requested.vni() == null || existing.vni().equals(requested.vni());
         boolean areSubnets =
                 requested.subnets().isEmpty() || Set.copyOf(requested.subnets()).equals(Set.copyOf(existing.subnets()));
@@ -305,14 +308,16 @@ final class NetworkDefinitions {
                 ? requested.isEncrypted() == existing.isEncrypted()
                 : !requested.isEncrypted() || existing.isEncrypted();
         boolean isInternal = requested.isWhole() || !requested.isInternal() || existing.isInternal();
-        if (isVni && areSubnets && isEncryption && isInternal) {
+        boolean isMulticast = requested.isWhole() || !options.hasMulticast() || existing.hasMulticast();
+        if (isVni && areSubnets && isEncryption && isInternal && isMulticast) {
             return null;
         }
         return "already exists with " + existing.describe() + ", but the request specifies:"
                 + (requested.vni() == null ? "" : " VNI " + requested.vni() + ",")
                 + (requested.subnets().isEmpty() ? "" : " " + requested.subnets() + ",")
                 + (requested.isEncrypted() ? " encrypted" : " not encrypted")
-                + (requested.isInternal() ? ", internal" : "");
+                + (requested.isInternal() ? ", internal" : "")
+                + (options.hasMulticast() ? ", multicast" : "");
     }
 
     private void finish(PendingJoin opening, NetworkRecord record, long now) {

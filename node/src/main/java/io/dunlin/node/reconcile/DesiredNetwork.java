@@ -2,6 +2,7 @@ package io.dunlin.node.reconcile;
 
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.RemoteSpec;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record DesiredNetwork(
         Origin origin,
         NetworkSpec spec,
+        NetworkOptions networkOptions,
         boolean hasGateway,
         List<Endpoint> endpoints,
         List<Remote> remotes,
@@ -33,7 +35,12 @@ public record DesiredNetwork(
 
     /** Returns a network without endpoints, services or ports. */
     public static DesiredNetwork empty(Origin origin, NetworkSpec spec) {
-        return new DesiredNetwork(origin, spec, false, List.of(), List.of(), List.of(), List.of());
+        return empty(origin, spec, NetworkOptions.DEFAULT);
+    }
+
+    /** Returns a network with the given options, and without endpoints, services or ports. */
+    public static DesiredNetwork empty(Origin origin, NetworkSpec spec, NetworkOptions options) {
+        return new DesiredNetwork(origin, spec, options, false, List.of(), List.of(), List.of(), List.of());
     }
 
     public String name() {
@@ -72,19 +79,19 @@ public record DesiredNetwork(
     }
 
     public DesiredNetwork endpoints(List<Endpoint> endpoints) {
-        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+        return new DesiredNetwork(origin, spec, networkOptions, hasGateway, endpoints, remotes, services, ports);
     }
 
     public DesiredNetwork services(List<Service> services) {
-        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+        return new DesiredNetwork(origin, spec, networkOptions, hasGateway, endpoints, remotes, services, ports);
     }
 
     public DesiredNetwork ports(List<Port> ports) {
-        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+        return new DesiredNetwork(origin, spec, networkOptions, hasGateway, endpoints, remotes, services, ports);
     }
 
     public DesiredNetwork origin(Origin origin) {
-        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+        return new DesiredNetwork(origin, spec, networkOptions, hasGateway, endpoints, remotes, services, ports);
     }
 
     /** A resource within a network: a local or remote endpoint, a service or a published port. */

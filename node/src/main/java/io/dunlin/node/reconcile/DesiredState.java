@@ -1,6 +1,7 @@
 package io.dunlin.node.reconcile;
 
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -105,6 +106,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         var network = new DesiredNetwork(
                 isFromSwarm ? before.origin() : Origin.COMMAND,
                 before.spec(),
+                before.networkOptions(),
                 before.hasGateway(),
                 notFromFile(before.endpoints()).toList(),
                 List.of(),
@@ -136,17 +138,17 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if it conflicts with the current state
      */
     public DesiredState create(NetworkSpec network) {
-        return create(network, false);
+        return create(network, NetworkOptions.DEFAULT, false);
     }
 
     /**
-     * Adds an empty network, optionally with an egress gateway.
+     * Adds an empty network with the given options, and optionally with an egress gateway.
      *
      * @param hasGateway whether the network's local endpoints use the node as their egress gateway by default
      */
-    public DesiredState create(NetworkSpec network, boolean hasGateway) {
-        var created =
-                new DesiredNetwork(Origin.COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
+    public DesiredState create(NetworkSpec network, NetworkOptions options, boolean hasGateway) {
+        var created = new DesiredNetwork(
+                Origin.COMMAND, network, options, hasGateway, List.of(), List.of(), List.of(), List.of());
         return validatedCommand(concat(networks(), Stream.of(created)));
     }
 

@@ -1,11 +1,13 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.upkeep.ReconcileLoop;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -318,14 +320,17 @@ public final class NetworkReconciler {
         if (missing.isEmpty()) {
             return;
         }
+        Map<String, NetworkOptions> options = new HashMap<>();
+        missing.forEach(network -> options.put(network.name(), network.networkOptions()));
         try {
             for (OverlayNetwork network :
-                    node.networks(missing.stream().map(DesiredNetwork::spec).toList())) {
+                    node.networks(missing.stream().map(DesiredNetwork::spec).toList(), options)) {
                 var spec = network.spec();
                 networks.put(spec.name(), new JoinedNetwork(network, loop, log));
                 log.accept("network " + spec.name() + ": VNI " + spec.vni() + ", " + spec.subnets() + ", MTU "
                         + network.mtu() + (spec.isEncrypted() ? ", encrypted" : "")
-                        + (spec.isInternal() ? ", internal" : ""));
+                        + (spec.isInternal() ? ", internal" : "")
+                        + (network.options().hasMulticast() ? ", multicast" : ""));
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());

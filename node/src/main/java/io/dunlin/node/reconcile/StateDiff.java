@@ -79,7 +79,7 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
     private static Map<ResourceId, Object> items(List<DesiredNetwork> networks) {
         var items = new LinkedHashMap<ResourceId, Object>();
         for (DesiredNetwork network : networks) {
-            items.put(ResourceId.of(network), network.spec());
+            items.put(ResourceId.of(network), List.of(network.spec(), network.networkOptions()));
             network.parts().forEach(part -> items.put(ResourceId.of(network.name(), part), network.settings(part)));
         }
         return items;

@@ -2,6 +2,7 @@ package io.dunlin.node.records;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
  * node announces it, so that it survives the absence of its owner.
  * <pre>
- * version (1) │ flags (1): 1 encrypted, 2 internal │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
@@ -25,22 +26,39 @@ import java.util.Optional;
  *     wins
  */
 public record NetworkRecord(
-        Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long createdAtMillis) {
+        Vni vni,
+        List<Cidr> subnets,
+        boolean isEncrypted,
+        boolean isInternal,
+        boolean hasMulticast,
+        String owner,
+        long createdAtMillis) {
     public static final String TABLE = "network";
 
-    /** Orders network definitions from oldest to newest. The order is the same on every node. */
-    static final Comparator<NetworkRecord> OLDEST_FIRST =
-            Comparator.comparingLong(NetworkRecord::createdAtMillis).thenComparing(NetworkRecord::owner);
+    /**
+     * Orders network definitions from oldest to newest. The order is the same on every node. A node of version 0.2.0
+     * announces its copy of a definition without the multicast flag, so the copy with the flag comes first.
+     */
+    static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
+            .thenComparing(NetworkRecord::owner)
+            .thenComparing(record -> !record.hasMulticast());
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
     private static final int INTERNAL = 2;
+    private static final int MULTICAST = 4;
     private static final int VNI_BYTES = 3;
     private static final int TIME_BYTES = 6;
     private static final int MAX_SUBNETS = 2;
 
     public NetworkRecord {
         subnets = List.copyOf(subnets);
+    }
+
+    /** Creates the definition of a network without multicast. */
+    public NetworkRecord(
+            Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long createdAtMillis) {
+        this(vni, subnets, isEncrypted, isInternal, false, owner, createdAtMillis);
     }
 
     public boolean isOlderThan(NetworkRecord other) {
@@ -67,16 +85,21 @@ public record NetworkRecord(
         return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
     }
 
+    /** Returns the requested options together with those of this record. */
+    public NetworkOptions complete(NetworkOptions requested) {
+        return hasMulticast ? requested.multicast() : requested;
+    }
+
     /** Returns a human-readable description. */
     public String describe() {
         return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
-                + ", owner " + owner;
+                + (hasMulticast ? ", multicast" : "") + ", owner " + owner;
     }
 
     public Bytes encode() {
         return new RecordWriter()
                 .number(VERSION, 1)
-                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0), 1)
+                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0), 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)
                 .string(owner)
@@ -98,7 +121,13 @@ public record NetworkRecord(
             return Optional.empty();
         }
         return Optional.of(new NetworkRecord(
-                new Vni(vni), subnets, (flags & ENCRYPTED) != 0, (flags & INTERNAL) != 0, owner, since));
+                new Vni(vni),
+                subnets,
+                (flags & ENCRYPTED) != 0,
+                (flags & INTERNAL) != 0,
+                (flags & MULTICAST) != 0,
+                owner,
+                since));
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */

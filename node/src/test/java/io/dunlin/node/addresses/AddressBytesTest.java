@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.UsageListener;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.addresses.AddressMessage.Attempt;
@@ -160,7 +161,8 @@ class AddressBytesTest {
 
     private static AddressLedger sample() {
         AddressLedger ledger = ledger();
-        var _ = ledger.create(NetworkSpec.named("backend")).orElseThrow();
+        var _ = ledger.create(NetworkSpec.named("backend"), NetworkOptions.DEFAULT)
+                .orElseThrow();
         ledger.learn(
                 "other",
                 new NetworkRecord(

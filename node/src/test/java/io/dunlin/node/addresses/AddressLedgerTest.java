@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.Usage;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.addresses.AddressLedger.AllocationResult;
 import io.dunlin.node.records.NetworkRecord;
@@ -48,7 +49,7 @@ class AddressLedgerTest {
     }
 
     private NetworkRecord create(NetworkSpec spec) {
-        return ledger.create(spec).orElseThrow();
+        return ledger.create(spec, NetworkOptions.DEFAULT).orElseThrow();
     }
 
     private static NetworkRecord other(int vni, String subnet) {

@@ -3,6 +3,7 @@ package io.dunlin.node.addresses;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.background.ErrorLog;
@@ -184,7 +185,7 @@ final class SimulatedAddresses {
         // ---- test operations
 
         void open(NetworkSpec asked) {
-            runTask(() -> protocol.open(asked, outcome -> {
+            runTask(() -> protocol.open(asked, NetworkOptions.DEFAULT, outcome -> {
                 if (outcome instanceof NetworkDefinitions.Outcome.Opened(var record)) {
                     open = record.complete(asked);
                 } else if (outcome instanceof NetworkDefinitions.Outcome.Refused(var reason)) {

@@ -27,6 +27,7 @@ public record NetworksReply(List<Network> networks) {
      *
      * @param mtu the overlay MTU, in bytes. For a swarm network, this is the underlay MTU instead, or 0 if each node
      *     uses its own
+     * @param multicast whether the network carries multicast and broadcast; omitted from the JSON if false
      * @param endpoints the number of endpoints on this node, or on all nodes if the reply comes from a manager
      * @param madeBy the network's origin: {@code file}, {@code command} or {@code swarm}
      * @param swarm the swarm-specific details, or null if the network comes from the configuration file or a command
@@ -38,6 +39,8 @@ public record NetworksReply(List<Network> networks) {
             int mtu,
             boolean encrypted,
             boolean internal,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean multicast,
             int endpoints,
             String madeBy,
 
@@ -67,6 +70,7 @@ public record NetworksReply(List<Network> networks) {
                     network.underlayMtu(),
                     network.isEncrypted(),
                     network.isInternal(),
+                    false,
                     attached.size(),
                     "swarm",
                     new SwarmDetails(
@@ -87,6 +91,7 @@ public record NetworksReply(List<Network> networks) {
                     network.mtu(),
                     spec.isEncrypted(),
                     spec.isInternal(),
+                    network.options().hasMulticast(),
                     desired.endpoints().size(),
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     null);

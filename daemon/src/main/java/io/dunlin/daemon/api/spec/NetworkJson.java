@@ -3,6 +3,7 @@ package io.dunlin.daemon.api.spec;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     swarm
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay MTU; not available in a swarm
  * @param attachable whether endpoints may be attached manually; always allowed on a standalone node
+ * @param multicast whether the network carries multicast and broadcast
  * @param swarm the swarm-only settings
  */
 public record NetworkJson(
@@ -32,6 +34,7 @@ public record NetworkJson(
         boolean gateway,
         int mtu,
         boolean attachable,
+        boolean multicast,
         @JsonUnwrapped SwarmOptions swarm) {
     /**
      * The swarm-only network settings.
@@ -47,10 +50,11 @@ public record NetworkJson(
     }
 
     public static NetworkJson of(NetworkSpec spec) {
-        return of(spec, false, false, SwarmOptions.NONE);
+        return of(spec, NetworkOptions.DEFAULT, false, false, SwarmOptions.NONE);
     }
 
-    public static NetworkJson of(NetworkSpec spec, boolean hasGateway, boolean isAttachable, SwarmOptions swarm) {
+    public static NetworkJson of(
+            NetworkSpec spec, NetworkOptions options, boolean hasGateway, boolean isAttachable, SwarmOptions swarm) {
         Vni vni = spec.vni();
         return new NetworkJson(
                 spec.name(),
@@ -61,6 +65,7 @@ public record NetworkJson(
                 hasGateway,
                 spec.mtu(),
                 isAttachable,
+                options.hasMulticast(),
                 swarm);
     }
 
@@ -76,6 +81,11 @@ public record NetworkJson(
                             + " initialize one with \"overlay-node swarm init\"");
         }
         return commonSpec();
+    }
+
+    /** Returns the options that complement {@link #toSpec}. */
+    public NetworkOptions toOptions() {
+        return multicast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
     }
 
     /**

@@ -31,7 +31,8 @@ public record StandaloneControlPlane(
     public NetworksReply createNetwork(NetworkJson network) throws IOException {
         NetworkSpec spec = network.toSpec();
         reconciler.applyCommand(
-                desired -> desired.create(spec, network.gateway()), desired -> desired.remove(spec.name()));
+                desired -> desired.create(spec, network.toOptions(), network.gateway()),
+                desired -> desired.remove(spec.name()));
         return localNetworks.describe(spec.name());
     }
 
