@@ -4,7 +4,7 @@
   <groupId>com.example</groupId>
   <artifactId>clusters</artifactId>
   <version>1</version>
-  <description>Members and clients of Kafka, ZooKeeper and Hazelcast</description>
+  <description>Members and clients of Kafka, ZooKeeper, Hazelcast and JGroups</description>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -41,6 +41,11 @@
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jgroups</groupId>
+      <artifactId>jgroups</artifactId>
+      <version>5.5.7.Final</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
