@@ -3,6 +3,7 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.node.NetworkOptions;
 
 /**
  * A Docker network on this host.
@@ -14,6 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * @param isMesh whether published container ports are opened on all hosts (routing mesh)
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay
  * @param isStandIn whether the node created the network, as one of its {@link io.dunlin.docker.engine.StandIns}
+ * @param hasMulticast whether the network was created with {@code --opt multicast}
  */
 record DockerNetwork(
         String id,
@@ -23,9 +25,14 @@ record DockerNetwork(
         boolean isInternal,
         boolean isMesh,
         int mtu,
-        boolean isStandIn) {
+        boolean isStandIn,
+        boolean hasMulticast) {
     DockerNetwork named(String overlay) {
-        return new DockerNetwork(id, pool, overlay, isEncrypted, isInternal, isMesh, mtu, isStandIn);
+        return new DockerNetwork(id, pool, overlay, isEncrypted, isInternal, isMesh, mtu, isStandIn, hasMulticast);
+    }
+
+    NetworkOptions options() {
+        return hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
     }
 
     ObjectNode toJson() {
@@ -38,6 +45,9 @@ record DockerNetwork(
                 .put("internal", isInternal)
                 .put("mesh", isMesh)
                 .put("mtu", mtu);
+        if (hasMulticast) {
+            json.put("multicast", true);
+        }
         return isStandIn ? json.put("standIn", true) : json;
     }
 
@@ -50,6 +60,7 @@ record DockerNetwork(
                 json.path("internal").asBoolean(),
                 json.path("mesh").asBoolean(),
                 json.path("mtu").asInt(),
-                json.path("standIn").asBoolean());
+                json.path("standIn").asBoolean(),
+                json.path("multicast").asBoolean());
     }
 }

@@ -223,7 +223,7 @@ final class DockerNetworks {
         Optional<Cidr> subnet = new AddressPool(network.pool()).subnet();
         spec = subnet.isPresent() ? spec.subnet(subnet.get().toString()) : spec;
         spec = network.isEncrypted() ? spec.encrypted() : spec;
-        OverlayNetwork joined = participation.join(network.isInternal() ? spec.internal() : spec);
+        OverlayNetwork joined = participation.join(network.isInternal() ? spec.internal() : spec, network.options());
         active.add(id);
         NetworkSpec existing = joined.spec();
         if (subnet.isPresent() && !existing.subnets().contains(subnet.get())
@@ -234,6 +234,11 @@ final class DockerNetworks {
                             + existing.subnets() + (existing.isEncrypted() ? ", encrypted" : ", not encrypted")
                             + (existing.isInternal() ? ", internal" : ", not internal")
                             + ", but the Docker network of that name has different settings: recreate it without --subnet, --internal and --opt encrypted, or under another name");
+        }
+        if (network.hasMulticast() && !joined.options().hasMulticast()) {
+            throw new IllegalStateException(
+                    "network \"" + network.name() + "\" of this cluster has no multicast, but the"
+                            + " Docker network of that name has: recreate it without --opt multicast, or under another name");
         }
         // Start opening the routing mesh ports if the network is new, or was recreated with different settings.
         if (network.isMesh() && !joined.equals(mesh.put(id, joined))) {

@@ -89,7 +89,8 @@ final class NetworkDriver {
                 options.path(INTERNAL).asBoolean() || isEnabled(given, "internal"),
                 isEnabled(given, "mesh"),
                 given.path("mtu").asInt(),
-                isEnabled(given, StandIns.OPTION)));
+                isEnabled(given, StandIns.OPTION),
+                isEnabled(given, "multicast")));
     }
 
     /**

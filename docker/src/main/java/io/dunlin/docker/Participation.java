@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -19,6 +20,14 @@ public interface Participation {
      * @throws IllegalStateException if a different network has the same name
      */
     OverlayNetwork join(NetworkSpec network) throws IOException;
+
+    /**
+     * Like {@link #join(NetworkSpec)}, but with the options for a network that does not exist yet. The plugin calls only
+     * this method. The default ignores the options, and the plugin then refuses a network that lacks one.
+     */
+    default OverlayNetwork join(NetworkSpec network, NetworkOptions options) throws IOException {
+        return join(network);
+    }
 
     /** Called when Docker has stopped using a network that was passed to {@link #join}. */
     void leave(String network) throws IOException;
@@ -44,8 +53,13 @@ public interface Participation {
     static Participation of(OverlayNode node) {
         return new Participation() {
             @Override
-            public synchronized OverlayNetwork join(NetworkSpec network) {
-                return find(network.name()).orElseGet(() -> node.network(network));
+            public OverlayNetwork join(NetworkSpec network) {
+                return join(network, NetworkOptions.DEFAULT);
+            }
+
+            @Override
+            public synchronized OverlayNetwork join(NetworkSpec network, NetworkOptions options) {
+                return find(network.name()).orElseGet(() -> node.network(network, options));
             }
 
             @Override

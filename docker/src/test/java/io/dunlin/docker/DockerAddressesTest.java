@@ -89,7 +89,7 @@ class DockerAddressesTest {
         attachments = new Attachments(state, networks, containers, new Random(1));
         var returning = new ContainerRestorer(state, networks, containers, engine, lines::add);
         tidying = new OrphanCleaner(state, networks, attachments, returning, engine, lines::add);
-        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0, false));
+        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0, false, false));
     }
 
     @AfterEach
@@ -160,7 +160,7 @@ class DockerAddressesTest {
         }
         Path inTheWay =
                 Files.createDirectories(directory.resolve("docker.json.new").resolve("full"));
-        var other = new DockerNetwork("other", "10.6.0.0/29", "", false, false, false, 0, false);
+        var other = new DockerNetwork("other", "10.6.0.0/29", "", false, false, false, 0, false, false);
         assertThatThrownBy(() -> networks.create(other)).hasMessageContaining("docker.json");
         assertThatThrownBy(() -> attachments.release(ID, all.getFirst())).hasMessageContaining("docker.json");
 
@@ -205,7 +205,7 @@ class DockerAddressesTest {
     void aStandInIsIdleAfterItsLastContainerAndIsRemovedWithItsSwarmNetwork() throws IOException {
         inSwarm.add("shop");
         daemon.answers.put("/networks/s1", "{\"Name\":\"dunlin-shop\",\"Containers\":{}}");
-        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true));
+        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true, false));
         Attachment first = attachments.reserve("s1", List.of());
         Attachment second = attachments.reserve("s1", List.of());
 
@@ -241,7 +241,7 @@ class DockerAddressesTest {
     @Test
     void internalDockerNetworkRequiresAnInternalOverlay() {
         node.network(NetworkSpec.named("open").subnet("10.8.0.0/29"));
-        state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0, false));
+        state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0, false, false));
 
         assertThatThrownBy(() -> networks.overlay("i1")).hasMessageContaining("not internal");
     }
@@ -249,7 +249,7 @@ class DockerAddressesTest {
     @Test
     void meshNetworkIsRestoredBeforeTheDaemonIsUp() throws IOException {
         daemon.close();
-        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0, false));
+        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0, false, false));
 
         networks.restore();
         await(() -> node.networks().stream()

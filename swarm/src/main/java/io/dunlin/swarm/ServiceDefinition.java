@@ -1,10 +1,13 @@
 package io.dunlin.swarm;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.RestrictedServiceSpec;
 import io.dunlin.node.ServiceSpec;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,7 @@ public final class ServiceDefinition {
     private final Map<String, String> labels;
     private final Map<String, String> annotations;
     private final @Nullable RegistryCredentials credentials;
+    private final AccessPolicy policy;
 
     private ServiceDefinition(
             ServiceSpec spec,
@@ -39,7 +43,8 @@ public final class ServiceDefinition {
             Replicas replicas,
             Map<String, String> labels,
             Map<String, String> annotations,
-            @Nullable RegistryCredentials credentials) {
+            @Nullable RegistryCredentials credentials,
+            AccessPolicy policy) {
         this.spec = spec;
         this.network = network;
         this.published = List.copyOf(published);
@@ -48,41 +53,51 @@ public final class ServiceDefinition {
         this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
         this.annotations = Collections.unmodifiableSortedMap(new TreeMap<>(annotations));
         this.credentials = credentials;
+        this.policy = policy;
     }
 
     /** Returns the definition of a service without tasks, published ports or labels. */
     public static ServiceDefinition of(ServiceSpec spec) {
-        return new ServiceDefinition(spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null);
+        return new ServiceDefinition(
+                spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null, AccessPolicy.OPEN);
+    }
+
+    /** Like {@link #of(ServiceSpec)}, for a service with access rules. */
+    public static ServiceDefinition of(RestrictedServiceSpec service) {
+        return of(service.spec()).policy(service.policy());
     }
 
     /** Sets the ports, load balancing and health check. An update cannot change the name or choose other virtual IPs. */
     public ServiceDefinition spec(ServiceSpec other) {
-        return new ServiceDefinition(other, network, published, tasks, replicas, labels, annotations, credentials);
+        return new ServiceDefinition(
+                other, network, published, tasks, replicas, labels, annotations, credentials, policy);
     }
 
     /** Sets the network of a new service, unless its tasks list their {@linkplain TaskOption#NETWORK networks}. The default is the only network other than the ingress network, or the ingress network if there is no other. */
     public ServiceDefinition network(@Nullable String other) {
-        return new ServiceDefinition(spec, other, published, tasks, replicas, labels, annotations, credentials);
+        return new ServiceDefinition(spec, other, published, tasks, replicas, labels, annotations, credentials, policy);
     }
 
     /** Sets the published ports. A port without a number is assigned the first free port starting at 30000. */
     public ServiceDefinition published(List<PublishedPort> other) {
-        return new ServiceDefinition(spec, network, other, tasks, replicas, labels, annotations, credentials);
+        return new ServiceDefinition(spec, network, other, tasks, replicas, labels, annotations, credentials, policy);
     }
 
     /** Sets what the tasks run. A changed specification starts a rolling update. */
     public ServiceDefinition tasks(TaskSpec other) {
-        return new ServiceDefinition(spec, network, published, other, replicas, labels, annotations, credentials);
+        return new ServiceDefinition(
+                spec, network, published, other, replicas, labels, annotations, credentials, policy);
     }
 
     /** Sets the scheduling settings. The default is one replica. */
     public ServiceDefinition replicas(Replicas other) {
-        return new ServiceDefinition(spec, network, published, tasks, other, labels, annotations, credentials);
+        return new ServiceDefinition(spec, network, published, tasks, other, labels, annotations, credentials, policy);
     }
 
-    /** Replaces the labels of the service. Changing them does not replace any task. */
+    /** Replaces the labels of the service, which are also labels of its backends for access rules. Changing them does not replace any task. */
     public ServiceDefinition labels(Map<String, String> other) {
-        return new ServiceDefinition(spec, network, published, tasks, replicas, other, annotations, credentials);
+        return new ServiceDefinition(
+                spec, network, published, tasks, replicas, other, annotations, credentials, policy);
     }
 
     /**
@@ -90,12 +105,29 @@ public final class ServiceDefinition {
      * have no effect. They are not sent to workers, and changing them does not replace any task.
      */
     public ServiceDefinition annotations(Map<String, String> other) {
-        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, other, credentials);
+        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, other, credentials, policy);
     }
 
     /** Sets the credentials with which nodes pull the image. They are stored like a secret, and cannot be read back. An update without credentials keeps the stored ones, and changing them replaces no task. */
     public ServiceDefinition registryCredentials(RegistryCredentials other) {
-        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, annotations, other);
+        return new ServiceDefinition(spec, network, published, tasks, replicas, labels, annotations, other, policy);
+    }
+
+    /**
+     * Sets who may call the service, in all of its networks. The default is {@link AccessPolicy#OPEN}. Changing the
+     * policy replaces no task. Rules require that no node of the swarm runs version 0.2.0.
+     */
+    public ServiceDefinition policy(AccessPolicy other) {
+        return new ServiceDefinition(
+                spec,
+                network,
+                published,
+                tasks,
+                replicas,
+                labels,
+                annotations,
+                credentials,
+                Objects.requireNonNull(other, "policy"));
     }
 
     /** Sets one label of the service. */
@@ -132,6 +164,10 @@ public final class ServiceDefinition {
 
     public Map<String, String> annotations() {
         return annotations;
+    }
+
+    public AccessPolicy policy() {
+        return policy;
     }
 
     /** Returns the credentials that were set on this object, which are never those that the swarm has stored. */

@@ -33,6 +33,11 @@ public interface SwarmNetwork {
 
     boolean isInternal();
 
+    /** Returns whether the network carries multicast and broadcast. */
+    default boolean hasMulticast() {
+        return false;
+    }
+
     /** Returns whether endpoints other than tasks may be attached. */
     boolean isAttachable();
 

@@ -23,6 +23,7 @@ public final class SwarmNetworkSpec {
     private final int underlayMtu;
     private final SortedMap<String, String> labels;
     private final boolean allocatesIpv4;
+    private final boolean hasMulticast;
 
     private SwarmNetworkSpec(
             NetworkSpec network,
@@ -32,7 +33,8 @@ public final class SwarmNetworkSpec {
             boolean isIngress,
             int underlayMtu,
             SortedMap<String, String> labels,
-            boolean allocatesIpv4) {
+            boolean allocatesIpv4,
+            boolean hasMulticast) {
         this.network = network;
         this.ranges = List.copyOf(ranges);
         this.gateways = List.copyOf(gateways);
@@ -41,6 +43,7 @@ public final class SwarmNetworkSpec {
         this.underlayMtu = underlayMtu;
         this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
         this.allocatesIpv4 = allocatesIpv4;
+        this.hasMulticast = hasMulticast;
     }
 
     /** Returns the specification of an attachable network with the given name. */
@@ -57,12 +60,18 @@ public final class SwarmNetworkSpec {
             throw new IllegalArgumentException("network \"" + network.name()
                     + "\": cannot set the MTU of a swarm network: set the underlay MTU instead");
         }
-        return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>(), false);
+        return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>(), false, false);
     }
 
     /** Encrypts all of the network's traffic between nodes. */
     public SwarmNetworkSpec encrypted() {
         return with(network.encrypted());
+    }
+
+    /** Makes the network carry multicast and broadcast. Requires that no node of the swarm runs version 0.2.0. */
+    public SwarmNetworkSpec multicast() {
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4, true);
     }
 
     /** Adds a subnet. */
@@ -75,12 +84,13 @@ public final class SwarmNetworkSpec {
      * such a network has no IPv4. Requires that no manager runs version 0.2.0.
      */
     public SwarmNetworkSpec allocateIpv4() {
-        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, true);
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, true, hasMulticast);
     }
 
     private SwarmNetworkSpec with(NetworkSpec other) {
         return new SwarmNetworkSpec(
-                other, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
+                other, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4, hasMulticast);
     }
 
     /**
@@ -91,7 +101,7 @@ public final class SwarmNetworkSpec {
         var all = new ArrayList<>(ranges);
         all.add(Cidr.parse(cidr));
         return new SwarmNetworkSpec(
-                network, all, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
+                network, all, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4, hasMulticast);
     }
 
     /**
@@ -101,22 +111,26 @@ public final class SwarmNetworkSpec {
     public SwarmNetworkSpec gateway(String address) {
         var all = new ArrayList<>(gateways);
         all.add(IpAddress.parse(address));
-        return new SwarmNetworkSpec(network, ranges, all, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4);
+        return new SwarmNetworkSpec(
+                network, ranges, all, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4, hasMulticast);
     }
 
     /** Restricts the network to the swarm's tasks, so that no other endpoints can be attached. */
     public SwarmNetworkSpec notAttachable() {
-        return new SwarmNetworkSpec(network, ranges, gateways, false, isIngress, underlayMtu, labels, allocatesIpv4);
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, false, isIngress, underlayMtu, labels, allocatesIpv4, hasMulticast);
     }
 
     /** Makes this the ingress network, which carries the traffic of published ports. A swarm has only one. */
     public SwarmNetworkSpec ingress() {
-        return new SwarmNetworkSpec(network, ranges, gateways, false, true, underlayMtu, labels, allocatesIpv4);
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, false, true, underlayMtu, labels, allocatesIpv4, hasMulticast);
     }
 
     /** Sets the underlay MTU that all nodes use for this network, overriding each node's own underlay MTU. */
     public SwarmNetworkSpec underlayMtu(int bytes) {
-        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, bytes, labels, allocatesIpv4);
+        return new SwarmNetworkSpec(
+                network, ranges, gateways, isAttachable, isIngress, bytes, labels, allocatesIpv4, hasMulticast);
     }
 
     /** Adds a label, which is metadata for users and scripts. */
@@ -124,7 +138,7 @@ public final class SwarmNetworkSpec {
         var all = new TreeMap<>(labels);
         all.put(key, value);
         return new SwarmNetworkSpec(
-                network, ranges, gateways, isAttachable, isIngress, underlayMtu, all, allocatesIpv4);
+                network, ranges, gateways, isAttachable, isIngress, underlayMtu, all, allocatesIpv4, hasMulticast);
     }
 
     public NetworkSpec network() {
@@ -146,6 +160,11 @@ public final class SwarmNetworkSpec {
         return allocatesIpv4;
     }
 
+    /** Returns whether the network carries multicast and broadcast. */
+    public boolean hasMulticast() {
+        return hasMulticast;
+    }
+
     public boolean isAttachable() {
         return isAttachable;
     }
@@ -165,7 +184,8 @@ public final class SwarmNetworkSpec {
 
     @Override
     public String toString() {
-        return network + (isAttachable ? ", attachable" : "") + (isIngress ? ", ingress" : "") + ", ranges " + ranges
+        return network + (isAttachable ? ", attachable" : "") + (isIngress ? ", ingress" : "")
+                + (hasMulticast ? ", multicast" : "") + ", ranges " + ranges
                 + (gateways.isEmpty() ? "" : ", gateways " + gateways) + ", underlay MTU " + underlayMtu + ", labels "
                 + labels;
     }

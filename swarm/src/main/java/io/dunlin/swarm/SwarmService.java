@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus.BackendStatus;
@@ -136,12 +137,18 @@ public interface SwarmService {
         return Optional.empty();
     }
 
+    /** Returns the rules that say who may call the service. */
+    default AccessPolicy policy() {
+        return AccessPolicy.OPEN;
+    }
+
     /** Returns the service's settings. */
     default ServiceDefinition definition() {
         ServiceDefinition plain = ServiceDefinition.of(spec())
                 .network(network())
                 .published(published())
                 .labels(labels())
+                .policy(policy())
                 .annotations(annotations());
         return tasks().map(plain::tasks).map(each -> each.replicas(replicas())).orElse(plain);
     }

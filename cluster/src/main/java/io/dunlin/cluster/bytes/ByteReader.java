@@ -41,7 +41,8 @@ public final class ByteReader {
         return bytes.getInt();
     }
 
-    private int octet() {
+    /** Reads one byte as a number from 0 to 255. */
+    public int octet() {
         require(1);
         return Byte.toUnsignedInt(bytes.get());
     }

@@ -26,6 +26,12 @@ public final class ByteWriter {
         return this;
     }
 
+    /** Writes the lowest eight bits of a number. */
+    public ByteWriter octet(int value) {
+        bytes.write(value);
+        return this;
+    }
+
     public ByteWriter bool(boolean isSet) {
         bytes.write(isSet ? 1 : 0);
         return this;

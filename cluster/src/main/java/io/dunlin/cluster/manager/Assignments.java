@@ -6,6 +6,7 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.manager.NetworkAllocations.Digest;
 import io.dunlin.cluster.manager.NetworkAllocations.Shard;
 import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.ServiceEntry;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -124,6 +125,18 @@ public final class Assignments {
                 tasks().filter(NodeView.Task::isStarted).map(NodeView.Task::id).collect(Collectors.toSet());
         return earlier.view.isExtended()
                 && earlier.tasks().anyMatch(task -> !task.isStarted() && started.contains(task.id()));
+    }
+
+    /**
+     * Returns whether a service has been given other access rules since earlier assignments. A node that restarted from
+     * them could admit clients that have been denied since.
+     */
+    boolean hasNewRulesSince(Assignments earlier) {
+        Map<String, ServiceEntry> before = new HashMap<>();
+        earlier.view.services().forEach(service -> before.put(service.id(), service));
+        return view.services().stream()
+                .filter(ServiceEntry::hasRules)
+                .anyMatch(service -> !service.hasRulesOf(before.getOrDefault(service.id(), service)));
     }
 
     private Stream<NodeView.Task> tasks() {

@@ -410,7 +410,7 @@ public final class Worker implements Closeable {
             files.discardIfOutdated(
                     ASSIGNMENTS,
                     outdated -> readAssignments(outdated)
-                            .filter(now::hasStartedTaskSince)
+                            .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
                             .isPresent());
             assignments = Optional.of(now);
             credentials.trust(now.view().roots());

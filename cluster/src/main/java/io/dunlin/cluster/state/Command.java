@@ -119,7 +119,7 @@ public sealed interface Command {
     /** Sets the validity period of new node certificates. Requires format level 2. */
     record SetCertificateValidity(long seconds) implements Command {}
 
-    /** Creates a network. A custom gateway requires format level 7, which the workers must support too. */
+    /** Creates a network. A custom gateway or multicast requires format level 7, which the workers must support too. */
     record CreateNetwork(NetworkEntry network) implements Command {}
 
     /**
@@ -279,7 +279,9 @@ public sealed interface Command {
             case CreateSecret(var secret)
             when !secret.isSecret() || !secret.labels().isEmpty() -> 7;
             case CreateNetwork(var network)
-            when network.hasCustomGateway() || network.subnets().contains(NetworkEntry.ANY_IPV4) -> 7;
+            when network.hasCustomGateway()
+                    || network.hasMulticast()
+                    || network.subnets().contains(NetworkEntry.ANY_IPV4) -> 7;
             case ReportCapacity _, PlanTasks _, ReportTasks _ -> 4;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
             case ProposeRoot _, HoldsRoot _, RotateRoot _, BindKey _ -> 6;

@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Subnet;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param isAttachable whether users may attach endpoints; otherwise only the swarm's tasks can use the network
  * @param isIngress whether this is the ingress network, which carries traffic for published ports
  * @param mtu the underlay MTU; 0 to use each node's own MTU
+ * @param hasMulticast whether the network carries multicast and broadcast; see {@link FeatureGate}
  */
 public record NetworkEntry(
         String id,
@@ -31,13 +33,33 @@ public record NetworkEntry(
         boolean isAttachable,
         boolean isIngress,
         int mtu,
-        SortedMap<String, String> labels) {
+        SortedMap<String, String> labels,
+        boolean hasMulticast) {
     /** In a request, this stands for an IPv4 subnet from the address pools. Requires {@link ClusterState#EXTENDED_LEVEL}. */
     public static final AddressPlan ANY_IPV4 = AddressPlan.of(Subnet.parse("0.0.0.0/0"));
+
+    // Version 0.2.0 reads the byte with these flags as the boolean isInternal, and rejects any other bit.
+    private static final int INTERNAL = 1;
+    private static final int MULTICAST = 2;
 
     public NetworkEntry {
         subnets = List.copyOf(subnets);
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    }
+
+    /** Creates a network without multicast. */
+    public NetworkEntry(
+            String id,
+            String name,
+            int vni,
+            List<AddressPlan> subnets,
+            boolean isEncrypted,
+            boolean isInternal,
+            boolean isAttachable,
+            boolean isIngress,
+            int mtu,
+            SortedMap<String, String> labels) {
+        this(id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, false);
     }
 
     /** Returns an attachable network whose VNI and subnets are allocated from the pools. */
@@ -46,7 +68,13 @@ public record NetworkEntry(
     }
 
     public NetworkEntry ingress() {
-        return new NetworkEntry(id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels);
+        return new NetworkEntry(
+                id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels, hasMulticast);
+    }
+
+    public NetworkEntry multicast() {
+        return new NetworkEntry(
+                id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, true);
     }
 
     /** Returns whether a subnet has its own gateway address, which nodes below format level 7 would ignore. */
@@ -70,7 +98,17 @@ public record NetworkEntry(
     /** Returns a copy with the given VNI and subnets. */
     public NetworkEntry withAllocation(int otherVni, List<AddressPlan> otherSubnets) {
         return new NetworkEntry(
-                id, name, otherVni, otherSubnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels);
+                id,
+                name,
+                otherVni,
+                otherSubnets,
+                isEncrypted,
+                isInternal,
+                isAttachable,
+                isIngress,
+                mtu,
+                labels,
+                hasMulticast);
     }
 
     public byte[] toBytes() {
@@ -85,7 +123,7 @@ public record NetworkEntry(
                 .int32(vni)
                 .list(subnets, IpamFormat::write)
                 .bool(isEncrypted)
-                .bool(isInternal)
+                .octet((isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0))
                 .bool(isAttachable)
                 .bool(isIngress)
                 .int32(mtu)
@@ -94,16 +132,26 @@ public record NetworkEntry(
 
     /** Parses the output of {@link #toBytes}. */
     public static NetworkEntry read(ByteReader in) {
+        String id = in.string();
+        String name = in.string();
+        int vni = in.int32();
+        List<AddressPlan> subnets = in.list(IpamFormat::read);
+        boolean isEncrypted = in.bool();
+        int flags = in.octet();
+        if (flags > (INTERNAL | MULTICAST)) {
+            throw new MalformedBytesException("invalid network flags " + flags);
+        }
         return new NetworkEntry(
-                in.string(),
-                in.string(),
+                id,
+                name,
+                vni,
+                subnets,
+                isEncrypted,
+                (flags & INTERNAL) != 0,
+                in.bool(),
+                in.bool(),
                 in.int32(),
-                in.list(IpamFormat::read),
-                in.bool(),
-                in.bool(),
-                in.bool(),
-                in.bool(),
-                in.int32(),
-                in.stringMap());
+                in.stringMap(),
+                (flags & MULTICAST) != 0);
     }
 }

@@ -53,6 +53,17 @@ final class NodeTransitions {
                 : outcome;
     }
 
+    /**
+     * Records the level that a node supports. A node that has been downgraded keeps its level while the swarm uses a
+     * feature that it lacks. It cannot read its views then, so it starts no tasks and attaches no endpoints.
+     */
+    Outcome setLevel(String id, int level) {
+        return data.nodes
+                .find(id)
+                .flatMap(node -> FeatureGate.refusal(data, node.level(level)))
+                .orElseGet(() -> data.nodes.change(id, before -> before.level(level)));
+    }
+
     /** Returns whether a node's software version is too old for the swarm's state format level. */
     private boolean isTooOld(NodeEntry node) {
         return node.level() < data.level;
@@ -84,7 +95,7 @@ final class NodeTransitions {
                             + unsupported.get().name() + ": upgrade it first");
         }
         Outcome outcome = Transitions.ifDone(
-                data.nodes.add(add),
+                FeatureGate.refusal(data, add.node()).orElseGet(() -> data.nodes.add(add)),
                 () -> data.revisions.onNodeChanged(add.node().id()));
         if (outcome instanceof Outcome.Done && !add.replaced().isEmpty()) {
             releaseNode(add.replaced(), Optional.of(add.node().id()));

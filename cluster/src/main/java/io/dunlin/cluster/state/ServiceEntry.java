@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,6 +58,12 @@ public record ServiceEntry(
 
     /** The settings key for the registry credentials that belong to the previous task specification. */
     public static final String PREVIOUS_CREDENTIALS = "before.credentials";
+
+    /** The settings key for the access rules, separated by commas. It is absent if the service is open to all. */
+    public static final String ALLOW_FROM = "policy.allowFrom";
+
+    /** The settings key for the mode of the access rules. It is absent if they are enforced. */
+    public static final String ALLOW_MODE = "policy.mode";
 
     /** In a node's view, the key for the hash code of the task specification that {@link #CREDENTIALS} belongs to. */
     private static final String CREDENTIALS_OF = CREDENTIALS + ".of";
@@ -196,6 +203,16 @@ public record ServiceEntry(
         return settings.containsKey(RUN);
     }
 
+    public boolean hasRules() {
+        return settings.containsKey(ALLOW_FROM);
+    }
+
+    /** Returns whether another service has the same access rules, in the same mode. */
+    public boolean hasRulesOf(ServiceEntry other) {
+        return Objects.equals(settings.get(ALLOW_FROM), other.settings.get(ALLOW_FROM))
+                && Objects.equals(settings.get(ALLOW_MODE), other.settings.get(ALLOW_MODE));
+    }
+
     /**
      * Returns a copy without the task settings. They may contain credentials, so only the nodes that run the tasks
      * receive them.
@@ -237,7 +254,8 @@ public record ServiceEntry(
 
     /** Returns the lowest state format level that supports these settings. */
     static int minLevel(SortedMap<String, String> settings) {
-        if (settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX))) {
+        if (settings.containsKey(ALLOW_FROM)
+                || settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX))) {
             return ClusterState.EXTENDED_LEVEL;
         }
         String run = settings.get(RUN);

@@ -56,7 +56,8 @@ final class TaskTransitions {
         Set<String> skipped = new HashSet<>();
         for (UpdateService update : plan.updates()) {
             // Rejecting the whole plan would let one service block the scheduling of all others.
-            if (updateService(update) instanceof Outcome.Rejected) {
+            if (FeatureGate.refusal(data.nodes.all(), update).orElseGet(() -> updateService(update))
+                    instanceof Outcome.Rejected) {
                 skipped.add(update.service());
                 data.services.discardRollback(update.service());
             }

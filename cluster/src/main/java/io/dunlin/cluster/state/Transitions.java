@@ -102,6 +102,10 @@ final class Transitions {
                     Reason.TOO_NEW,
                     "this change needs format level " + command.minLevel() + ": the swarm is at level " + data.level);
         }
+        Optional<Outcome> unsupported = FeatureGate.refusal(data.nodes.all(), command);
+        if (unsupported.isPresent()) {
+            return unsupported.get();
+        }
         return switch (command) {
             case InitSwarm found -> init(found);
             case AddNode add -> nodes.add(add);
@@ -112,7 +116,7 @@ final class Transitions {
             case SetNode(var node, var availability, var labels) ->
                 nodes.change(node, () -> data.nodes.change(node, before -> before.settings(availability, labels)));
             case UpdateNode update -> nodes.change(update.node(), () -> nodes.update(update));
-            case SetLevel(var node, int newest) -> data.nodes.change(node, before -> before.level(newest));
+            case SetLevel(var node, int newest) -> nodes.setLevel(node, newest);
             case RemoveNode remove -> nodes.remove(remove);
             case RotateToken(var role) -> {
                 data.trust.rotateToken(role);

@@ -10,6 +10,7 @@ import java.util.TreeMap;
  */
 final class DriverOptions {
     static final String ENCRYPTED = "encrypted";
+    static final String MULTICAST = "multicast";
     static final String MTU = "com.docker.network.driver.mtu";
     static final String VNI = "com.docker.network.driver.overlay.vxlanid_list";
     static final String LABEL_PREFIX = "io.dunlin.driver-option.";
@@ -21,6 +22,9 @@ final class DriverOptions {
         options.put(VNI, Integer.toString(network.vni()));
         if (network.isEncrypted()) {
             options.put(ENCRYPTED, "");
+        }
+        if (network.hasMulticast()) {
+            options.put(MULTICAST, "");
         }
         if (network.underlayMtu() != 0) {
             options.put(MTU, Integer.toString(network.underlayMtu()));
@@ -43,7 +47,7 @@ final class DriverOptions {
     /** Returns whether an option reads back as given without being stored. */
     static boolean isImplied(String key, String value) {
         return switch (key) {
-            case ENCRYPTED -> value.isEmpty();
+            case ENCRYPTED, MULTICAST -> value.isEmpty();
             case MTU, VNI -> value.matches("[1-9][0-9]*");
             default -> false;
         };

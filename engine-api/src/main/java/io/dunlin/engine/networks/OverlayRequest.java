@@ -9,6 +9,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -83,6 +84,7 @@ final class OverlayRequest {
         options.forEach((key, value) -> {
             switch (key) {
                 case DriverOptions.ENCRYPTED -> encrypt(value);
+                case DriverOptions.MULTICAST -> spec = isEnabled(key, value) ? spec.multicast() : spec;
                 case DriverOptions.MTU -> spec = spec.underlayMtu(number(options, key));
                 case DriverOptions.VNI -> {}
                 default -> ignored.add(key);
@@ -101,6 +103,14 @@ final class OverlayRequest {
         if (value.equalsIgnoreCase("false") || value.equals("0")) {
             warnings.add("the option encrypted enables encryption whatever its value, as in Docker: omit it instead");
         }
+    }
+
+    private boolean isEnabled(String key, String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "", "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> throw body.invalid("Options", key + " must be true or false, or have no value");
+        };
     }
 
     private int number(Map<String, String> options, String key) {

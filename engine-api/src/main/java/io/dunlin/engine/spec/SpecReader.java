@@ -97,6 +97,7 @@ public final class SpecReader {
         ServiceDefinition allowed = current.spec(after.spec())
                 .published(after.published())
                 .labels(after.labels())
+                .policy(after.policy())
                 .annotations(after.annotations());
         if (!writer.plain(allowed).equals(writer.plain(after))) {
             throw new IllegalArgumentException("service " + current.spec().name()

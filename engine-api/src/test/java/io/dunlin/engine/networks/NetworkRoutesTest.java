@@ -79,6 +79,24 @@ class NetworkRoutesTest {
     }
 
     @Test
+    void theOptionMulticastReachesTheSwarmAndReadsBackAsGiven() throws IOException {
+        for (String value : List.of("", "true", "false")) {
+            JsonNode created = create("cast" + value, "'Options':{'multicast':'" + value + "'}")
+                    .expect(201)
+                    .json();
+
+            assertThat(created.path("Warning").asText()).isEmpty();
+            assertThat(api.swarm().network("cast" + value).hasMulticast()).isEqualTo(!value.equals("false"));
+            assertThat(api.get("/networks/cast" + value)
+                            .json()
+                            .at("/Options/multicast")
+                            .textValue())
+                    .isEqualTo(value);
+        }
+        create("bad", "'Options':{'multicast':'maybe'}").expect(400);
+    }
+
+    @Test
     void ipv6IsAddedToAnAllocatedIpv4Subnet() throws IOException {
         create("given", "'EnableIPv6':true,'IPAM':{'Config':[{'Subnet':'fd00:6::/64'}]}")
                 .expect(201);

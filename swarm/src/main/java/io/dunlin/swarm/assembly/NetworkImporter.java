@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log) {
     void importState(OverlayNode node) throws IOException {
         for (OverlayNetwork network : node.networks()) {
-            importState(network.spec());
+            importNetwork(network);
             Optional<String> networkId = idOf(network.spec().name());
             if (networkId.isPresent()) {
                 for (Endpoint endpoint : network.endpoints()) {
@@ -49,7 +49,8 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
         }
     }
 
-    private void importState(NetworkSpec spec) throws IOException {
+    private void importNetwork(OverlayNetwork network) throws IOException {
+        NetworkSpec spec = network.spec();
         List<AddressPlan> subnets = spec.subnets().stream()
                 .map(subnet -> AddressPlan.of(Subnet.parse(subnet.toString())))
                 .toList();
@@ -63,7 +64,8 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
                 true,
                 false,
                 0,
-                new TreeMap<>());
+                new TreeMap<>(),
+                network.options().hasMulticast());
         logRejection("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
     }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Validates a command before it is proposed to the Raft log, to ensure that every manager and worker can parse and
@@ -60,14 +61,27 @@ final class CommandValidator {
                 state.node(node).<Map<String, String>>map(NodeEntry::labels).orElse(Map.of()), labels);
     }
 
+    /**
+     * Returns an error message for a new label that is meant as access rules. Docker's API never stores the label that
+     * it translates, so this one would silently leave the service open.
+     */
+    private static Optional<String> rulesAsLabel(Map<String, String> before, Map<String, String> after) {
+        return Stream.of("io.dunlin.allow-from", "dunlin.allow-from")
+                .filter(key -> after.containsKey(key) && !before.containsKey(key))
+                .findFirst()
+                .map(key -> "the label " + key + " would not restrict the service: use --allow-from, or with Docker's"
+                        + " tools the label io.dunlin.allow-from");
+    }
+
     private static Optional<String> service(ClusterState state, ServiceEntry service) {
         String error = StoredService.read(service).error();
         if (!error.isEmpty()) {
             return Optional.of("cannot parse the settings of service " + service.name() + ": " + error);
         }
-        Optional<String> labels = TextRules.labels(
-                state.service(service.id()).map(ServiceSettings::labels).orElse(Map.of()),
-                ServiceSettings.labels(service));
+        Map<String, String> oldLabels =
+                state.service(service.id()).map(ServiceSettings::labels).orElse(Map.of());
+        Map<String, String> newLabels = ServiceSettings.labels(service);
+        Optional<String> labels = TextRules.labels(oldLabels, newLabels).or(() -> rulesAsLabel(oldLabels, newLabels));
         if (labels.isPresent()) {
             return labels;
         }

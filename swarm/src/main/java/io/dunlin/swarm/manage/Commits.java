@@ -3,6 +3,7 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.FeatureGate;
 import io.dunlin.cluster.state.Outcome;
 import java.io.IOException;
 import java.util.Optional;
@@ -26,6 +27,11 @@ final class Commits {
     /** Works like {@link #commit}, but returns a rejection of the command instead of throwing. */
     static Outcome propose(ClusterStore manager, Command command) throws IOException {
         validate(manager, command);
+        // The state machine checks this too, but by then the level would have been raised for nothing.
+        Optional<Outcome> unsupported = manager.read(state -> FeatureGate.refusal(state.nodes(), command));
+        if (unsupported.isPresent()) {
+            return unsupported.get();
+        }
         requireAccepted(manager.raiseLevel(command.minLevel()));
         return manager.change(command);
     }

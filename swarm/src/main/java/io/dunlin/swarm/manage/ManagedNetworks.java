@@ -65,7 +65,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             Map<String, String> labels,
             List<SwarmNetwork.Attached> attached,
             List<Cidr> ranges,
-            Revision revision)
+            Revision revision,
+            boolean hasMulticast)
             implements SwarmNetwork {}
 
     private record EndpointSnapshot(String node, String endpoint, List<IpAddress> addresses)
@@ -152,7 +153,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .flatMap(plan -> Stream.ofNullable(plan.range()))
                         .map(range -> Cidr.parse(range.toString()))
                         .toList(),
-                RevisionCheck.describe(revision));
+                RevisionCheck.describe(revision),
+                network.hasMulticast());
     }
 
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
@@ -224,7 +226,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 spec.isAttachable(),
                 spec.isIngress(),
                 spec.underlayMtu(),
-                new TreeMap<>(spec.labels()));
+                new TreeMap<>(spec.labels()),
+                spec.hasMulticast());
     }
 
     /** Assigns each IP range and gateway to the subnet that contains it. */

@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
@@ -61,7 +62,8 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
             Map<String, String> annotations,
             Revision revision,
             Optional<ServiceDefinition> previous,
-            Optional<Instant> tasksChanged)
+            Optional<Instant> tasksChanged,
+            AccessPolicy policy)
             implements SwarmService {}
 
     private record UpdateSnapshot(State state, String message, Instant started, Optional<Instant> completed)
@@ -156,7 +158,8 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 stored.annotations(),
                 RevisionCheck.describe(listed.revision()),
                 parsed.previous().map(previous -> previous.network(networkNames.apply(listed.previousNetwork()))),
-                parsed.tasksChanged());
+                parsed.tasksChanged(),
+                stored.policy());
     }
 
     private static SwarmService.Network describe(ServiceEntry.Attachment attachment, String network) {

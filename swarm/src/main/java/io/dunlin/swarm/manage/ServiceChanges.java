@@ -21,6 +21,7 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.PolicySettings;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceJson;
 import io.dunlin.swarm.overlay.ServiceSettings;
@@ -129,11 +130,12 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     private static ServiceEntry withMetadata(ServiceEntry entry, ServiceDefinition service) {
-        return entry.settings(ServiceSettings.withAnnotations(
-                ServiceSettings.withLabels(entry.settings(), service.labels()), service.annotations()));
+        SortedMap<String, String> settings = ServiceSettings.withAnnotations(
+                ServiceSettings.withLabels(entry.settings(), service.labels()), service.annotations());
+        return entry.settings(PolicySettings.with(settings, service.policy()));
     }
 
-    /** Applies the specification, ports, labels and annotations. What is unchanged keeps its stored form. */
+    /** Applies the specification, ports, labels, annotations and policy. What is unchanged keeps its stored form. */
     private static ServiceEntry withoutTaskChanges(
             ServiceEntry entry, ServiceDefinition before, ServiceDefinition after) {
         ServiceEntry updated = withMetadata(entry, after);

@@ -2,12 +2,14 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.overlay.PolicySettings;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
@@ -32,6 +34,7 @@ record StoredService(
         Replicas replicas,
         Map<String, String> labels,
         Map<String, String> annotations,
+        AccessPolicy policy,
         String error) {
     /** The placeholder for an unreadable task specification. */
     private static final TaskSpec UNREADABLE = TaskSpec.of("unknown", "(unreadable)");
@@ -54,13 +57,17 @@ record StoredService(
                 replicas,
                 ServiceSettings.labels(service),
                 ServiceSettings.annotations(service),
+                read(() -> PolicySettings.read(service), () -> PolicySettings.readablePart(service), errors),
                 errors.isEmpty() ? "" : errors.getFirst());
     }
 
     /** Returns the service's definition, without its network. */
     ServiceDefinition definition() {
-        ServiceDefinition plain =
-                ServiceDefinition.of(spec).published(published).labels(labels).annotations(annotations);
+        ServiceDefinition plain = ServiceDefinition.of(spec)
+                .published(published)
+                .labels(labels)
+                .annotations(annotations)
+                .policy(policy);
         return tasks.map(each -> plain.tasks(each).replicas(replicas)).orElse(plain);
     }
 

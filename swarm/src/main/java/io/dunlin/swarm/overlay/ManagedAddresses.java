@@ -12,6 +12,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Usage;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.addresses.AddressAuthority;
@@ -176,6 +177,12 @@ final class ManagedAddresses implements AddressAuthority {
                 .flatMap(plan -> Stream.ofNullable(plan.gateway()))
                 .map(IpamAddresses::ip)
                 .toList();
+    }
+
+    @Override
+    public NetworkOptions options(String network) {
+        NetworkEntry entry = open.get(network);
+        return entry != null && entry.hasMulticast() ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
     }
 
     @Override

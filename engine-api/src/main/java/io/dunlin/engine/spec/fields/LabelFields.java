@@ -4,6 +4,7 @@ import io.dunlin.engine.json.Json;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.ServiceDefinition;
@@ -38,8 +39,17 @@ public final class LabelFields implements Subject {
     private static final String TIMEOUT = "health.timeout";
     private static final String RETRIES = "health.retries";
 
-    private static final List<String> NAMES =
-            List.of(STRATEGY, PREFER_LOCAL, PORTS, VIP, HEALTH, INTERVAL, TIMEOUT, RETRIES);
+    private static final List<String> NAMES = List.of(
+            STRATEGY,
+            PREFER_LOCAL,
+            PORTS,
+            VIP,
+            HEALTH,
+            INTERVAL,
+            TIMEOUT,
+            RETRIES,
+            AccessLabels.FROM,
+            AccessLabels.MODE);
 
     @Override
     public void write(Rendering out) {
@@ -80,6 +90,7 @@ public final class LabelFields implements Subject {
             }
         }
         PortLabels.write(service, labels);
+        new AccessLabels(service.labels()).write(service.policy(), labels);
         return labels;
     }
 
@@ -91,6 +102,7 @@ public final class LabelFields implements Subject {
 
     @Override
     public void read(Draft draft) {
+        AccessLabels.refuseMisplaced(draft);
         String misplaced = Draft.CONTAINER + LABELS;
         if (draft.written(misplaced)
                 .propertyStream()
@@ -114,7 +126,8 @@ public final class LabelFields implements Subject {
             }
         });
         boolean isDns = draft.written("/EndpointSpec/Mode").asText().equals("dnsrr");
-        draft.change(service -> service.labels(labels).spec(spec(service.spec(), isDns, settings)));
+        AccessPolicy policy = new AccessLabels(labels).read(settings);
+        draft.change(service -> service.labels(labels).policy(policy).spec(spec(service.spec(), isDns, settings)));
     }
 
     private static ServiceSpec spec(ServiceSpec before, boolean isDns, Map<String, String> settings) {

@@ -1,0 +1,62 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.state.Command.CreateNetwork;
+import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.UpdateService;
+import io.dunlin.cluster.state.Outcome.Reason;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps access rules and multicast out of a swarm that has a node below {@link ClusterState#EXTENDED_LEVEL}, and such
+ * nodes out of a swarm that uses them. Such a node would leave its backends open, and its endpoints without multicast.
+ * All nodes count, because any of them may be given a task or attach an endpoint.
+ */
+public final class FeatureGate {
+    private FeatureGate() {}
+
+    /** Returns the rejection of a command that needs a feature which one of the nodes lacks. */
+    public static Optional<Outcome> refusal(Collection<NodeEntry> nodes, Command command) {
+        return switch (command) {
+            case CreateService(var service)
+            when service.hasRules() -> requireAll(nodes, "service " + service.name() + " has access rules");
+            case UpdateService update
+            when update.settings().containsKey(ServiceEntry.ALLOW_FROM) ->
+                requireAll(nodes, "the updated service has access rules");
+            case CreateNetwork(var network)
+            when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, String feature) {
+        String older = nodes.stream()
+                .filter(node -> node.level() < ClusterState.EXTENDED_LEVEL)
+                .map(NodeEntry::describe)
+                .collect(Collectors.joining(", "));
+        return older.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Outcome.rejected(
+                        Reason.TOO_NEW, feature + ", which not all nodes support: upgrade or remove " + older));
+    }
+
+    /** Returns the rejection of a node that joins, or reports another version, without a feature that is in use. */
+    static Optional<Outcome> refusal(StateData data, NodeEntry node) {
+        if (node.level() >= ClusterState.EXTENDED_LEVEL) {
+            return Optional.empty();
+        }
+        return data.services.all().stream()
+                .filter(ServiceEntry::hasRules)
+                .map(service -> "the access rules of service " + service.name())
+                .findFirst()
+                .or(() -> data.networks.all().stream()
+                        .filter(NetworkEntry::hasMulticast)
+                        .map(network -> "multicast in network " + network.name())
+                        .findFirst())
+                .map(feature -> Outcome.rejected(
+                        Reason.TOO_NEW,
+                        "node " + node.describe() + " runs a version that does not support " + feature
+                                + ": upgrade it first"));
+    }
+}
