@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class IcmpError {
     private static final int MIN_QUOTED_BYTES = 8;
 
+    // The codes for "communication administratively prohibited" (RFC 1812 section 5.2.7.1, RFC 4443 section 3.1).
+    private static final int PROHIBITED = 13;
+    private static final int V6_PROHIBITED = 1;
+
     private final Memory packet;
     private final int at;
     private final int inner;
@@ -85,6 +89,14 @@ final class IcmpError {
         }
         boolean isRefusal = code == (isIpv4 ? IcmpHeader.PORT_UNREACHABLE : IcmpHeader.V6_PORT_UNREACHABLE);
         return isRefusal ? TcpFailure.REFUSED : TcpFailure.UNREACHABLE;
+    }
+
+    /** Returns whether a filter, such as a network policy, has refused the original packet. */
+    boolean isProhibited() {
+        int code = IcmpHeader.code(packet, at);
+        return IpHeader.version(packet, 0) == 4
+                ? code == PROHIBITED
+                : IcmpHeader.type(packet, at) == IcmpHeader.V6_UNREACHABLE && code == V6_PROHIBITED;
     }
 
     /** Returns the path MTU from a "packet too big" error. */

@@ -19,6 +19,7 @@ public final class UdpPort {
     private final Runnable changed;
     private final DatagramQueue queue = new DatagramQueue();
     private boolean isPortUnreachable;
+    private MulticastSettings multicast = MulticastSettings.DEFAULT;
 
     /** The connected peer, or null if datagrams from any sender are accepted. */
     private @Nullable IpAddress peer;
@@ -94,6 +95,19 @@ public final class UdpPort {
 
     boolean acceptsFrom(long high, long low, int senderPort) {
         return peer == null || peerPort == senderPort && peer.high() == high && peer.low() == low;
+    }
+
+    /** Sets the memberships and multicast options, which are consulted for every datagram to or from a group. */
+    public void setMulticast(MulticastSettings settings) {
+        multicast = settings;
+    }
+
+    /** Returns whether this port receives a datagram that is addressed to a multicast group or is a broadcast. */
+    boolean acceptsCopy(long groupHigh, long groupLow, long senderHigh, long senderLow, int senderPort) {
+        return isAt(groupHigh, groupLow)
+                && acceptsFrom(senderHigh, senderLow, senderPort)
+                && (!GroupAddresses.isMulticast(groupHigh, groupLow)
+                        || multicast.accepts(groupHigh, groupLow, senderHigh, senderLow));
     }
 
     /** Queues the payload of the IP packet that starts at offset 0, or drops it if the queue is full. */
@@ -188,21 +202,27 @@ public final class UdpPort {
      */
     public boolean send(IpAddress to, int toPort, ByteBuffer data) {
         IpAddress source = source(to);
-        return source != null && stack.send(source, port, to, toPort, data);
+        return source != null && stack.send(source, port, to, toPort, data, multicast);
     }
 
     /** Returns the source address of datagrams to a destination, or null if this port has no suitable address. */
     public @Nullable IpAddress source(IpAddress to) {
         if (Loopback.is(to)) {
-            return isAt(to.high(), to.low()) ? to : null;
+            return canSendFrom(to) ? to : null;
         }
         for (int i = 0; i < stack.addresses.size(); i++) {
             IpAddress local = stack.addresses.get(i);
-            if (local.isIpv4() == to.isIpv4() && isAt(local.high(), local.low())) {
+            if (local.isIpv4() == to.isIpv4() && canSendFrom(local)) {
                 return local;
             }
         }
         return null;
+    }
+
+    /** Binding a group's address only selects what is received, so such a port sends like one on the wildcard address. */
+    private boolean canSendFrom(IpAddress local) {
+        return isAt(local.high(), local.low())
+                || address != null && stack.groups().contains(address);
     }
 
     /** Closes the port and discards unread datagrams. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user-space UDP stack (RFC 768). It delivers datagrams to open ports, and responds with ICMP port unreachable for
- * closed ports. Neither the stack nor the objects that it returns are thread-safe.
+ * closed ports. It can also send and receive {@linkplain #enableMulticast multicast and broadcast}. Neither the stack
+ * nor the objects that it returns are thread-safe.
  */
 public final class UdpStack extends Flows {
     private static final int HOP_LIMIT = 64;
@@ -36,6 +37,13 @@ public final class UdpStack extends Flows {
     private final UdpPortTable ports = new UdpPortTable();
     private int lowestBound = Integer.MAX_VALUE;
     private final RateLimit icmpErrorLimit = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
+    private GroupAddresses groups = GroupAddresses.NONE;
+
+    /** Receives the packets to a group that are meant only for this stack's own ports. */
+    private PacketSink loopback = (_, _) -> {};
+
+    /** Receives the packets to a group that are meant for both the link and this stack's own ports. */
+    private final PacketSink linkAndLoopback = this::sendAndLoopBack;
 
     /**
      * Creates a UDP stack.
@@ -51,6 +59,22 @@ public final class UdpStack extends Flows {
         this.sink = sink;
         this.packet = Memory.of(new byte[Math.max(mtu, MAX_ICMP_ERROR)]);
         this.paths = new UdpPaths(mtu, random);
+    }
+
+    /**
+     * Enables multicast and broadcast (RFC 1112, RFC 919). A datagram to a group is delivered to every port with its
+     * number that is a {@linkplain UdpPort#setMulticast member}, and a broadcast to every port with its number.
+     *
+     * @param loopback receives the packets that this stack's own ports must get too, and passes them to {@link #take}
+     *     after the send has returned
+     */
+    public void enableMulticast(GroupAddresses groups, PacketSink loopback) {
+        this.groups = groups;
+        this.loopback = loopback;
+    }
+
+    GroupAddresses groups() {
+        return groups;
     }
 
     /**
@@ -132,13 +156,34 @@ public final class UdpStack extends Flows {
 
     @Override
     boolean send(FourTuple tuple, ByteBuffer data) {
-        return send(tuple.local(), tuple.localPort(), tuple.remote(), tuple.remotePort(), data);
+        return send(tuple.local(), tuple.localPort(), tuple.remote(), tuple.remotePort(), data, HOP_LIMIT, sink);
     }
 
-    boolean send(IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data) {
+    boolean send(IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data, MulticastSettings settings) {
+        if (!groups.contains(to)) {
+            return send(from, port, to, toPort, data, HOP_LIMIT, sink);
+        }
+        // As on Linux, the multicast options do not apply to a broadcast.
+        boolean isBroadcast = groups.isBroadcast(to);
+        int hopLimit = isBroadcast ? HOP_LIMIT : settings.timeToLive();
+        boolean leaves = hopLimit > 0 && !GroupAddresses.isInterfaceLocal(to);
+        boolean loopsBack = (isBroadcast || settings.loopsBack()) && isBound(toPort);
+        if (!leaves && !loopsBack) {
+            return data.remaining() <= maxDatagram(to);
+        }
+        return send(from, port, to, toPort, data, hopLimit, !leaves ? loopback : loopsBack ? linkAndLoopback : sink);
+    }
+
+    private void sendAndLoopBack(Memory outgoing, int bytes) {
+        loopback.send(outgoing, bytes);
+        sink.send(outgoing, bytes);
+    }
+
+    private boolean send(
+            IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data, int hopLimit, PacketSink output) {
         int length = data.remaining();
         if (length <= longest(to)) {
-            sink.send(packet, write(packet, from, port, to, toPort, data));
+            output.send(packet, write(packet, from, port, to, toPort, data, hopLimit));
             return true;
         }
         if (length > maxDatagram(to)) {
@@ -146,20 +191,21 @@ public final class UdpStack extends Flows {
         }
         int header = IpHeader.length(to);
         var whole = new byte[header + UdpHeader.LENGTH + length];
-        int end = write(Memory.of(whole), from, port, to, toPort, data);
+        int end = write(Memory.of(whole), from, port, to, toPort, data, hopLimit);
         paths.to(to)
                 .fragmenter()
                 .cut(from, to, IpProtocol.UDP, ByteBuffer.wrap(whole, header, end - header), fragment -> {
                     packet.put(0, fragment, fragment.remaining());
-                    sink.send(packet, fragment.remaining());
+                    output.send(packet, fragment.remaining());
                 });
         return true;
     }
 
     /** Writes a datagram as one IP packet, and returns the packet's length. */
-    private static int write(Memory into, IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data) {
+    private static int write(
+            Memory into, IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data, int hopLimit) {
         int length = UdpHeader.LENGTH + data.remaining();
-        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, from, to);
+        int at = IpHeader.write(into, 0, length, hopLimit, IpProtocol.UDP, from, to);
         UdpHeader.writeUnsummed(into, at, port, toPort, length);
         into.put(at + UdpHeader.LENGTH, data, data.remaining());
         into.u16(
@@ -196,6 +242,14 @@ public final class UdpStack extends Flows {
         long remoteHigh = IpHeader.sourceHigh(arrived, 0);
         long remoteLow = IpHeader.sourceLow(arrived, 0);
         if (!isOwn(localHigh, localLow, remoteHigh, remoteLow)) {
+            if (groups.contains(localHigh, localLow)) {
+                // No ICMP error may answer a multicast or broadcast (RFC 1122 section 3.2.2).
+                for (UdpPort port = ports.newest(destinationPort); port != null; port = port.older) {
+                    if (port.acceptsCopy(localHigh, localLow, remoteHigh, remoteLow, sourcePort)) {
+                        port.enqueue(arrived, sourcePort, at + UdpHeader.LENGTH, length);
+                    }
+                }
+            }
             return;
         }
         UdpPort port = ports.find(localHigh, localLow, destinationPort, remoteHigh, remoteLow, sourcePort);
@@ -264,7 +318,8 @@ public final class UdpStack extends Flows {
         }
         if (error.reason() == null) {
             paths.learn(error.tuple().remote(), error.mtu(), nowNanos);
-        } else if (error.protocol() == IpProtocol.UDP && error.reason() == TcpFailure.REFUSED) {
+        } else if (error.protocol() == IpProtocol.UDP
+                && (error.reason() == TcpFailure.REFUSED || error.isProhibited())) {
             FourTuple tuple = error.tuple();
             UdpFlow flow = flow(tuple);
             if (flow != null) {

@@ -2,8 +2,10 @@ package io.dunlin.agent.patch;
 
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
@@ -18,6 +20,7 @@ final class InterfaceFactory {
     private final Constructor<InterfaceAddress> newBinding;
     private final Field address;
     private final Field prefixLength;
+    private final Field broadcast;
 
     InterfaceFactory(JavaBase javaBase) {
         newInterface = javaBase.constructor(NetworkInterface.class, String.class, int.class, InetAddress[].class);
@@ -27,9 +30,10 @@ final class InterfaceFactory {
         newBinding = javaBase.constructor(InterfaceAddress.class);
         address = javaBase.field(InterfaceAddress.class, "address", InetAddress.class);
         prefixLength = javaBase.field(InterfaceAddress.class, "maskLength", short.class);
+        broadcast = javaBase.field(InterfaceAddress.class, "broadcast", Inet4Address.class);
     }
 
-    NetworkInterface create(String name, int index, List<Overlay.Address> addresses) {
+    NetworkInterface create(String name, int index, List<Overlay.Address> addresses, boolean hasBroadcast) {
         InetAddress[] plain = new InetAddress[addresses.size()];
         InterfaceAddress[] withPrefixes = new InterfaceAddress[addresses.size()];
         try {
@@ -38,6 +42,9 @@ final class InterfaceFactory {
                 withPrefixes[i] = newBinding.newInstance();
                 address.set(withPrefixes[i], plain[i]);
                 prefixLength.set(withPrefixes[i], (short) addresses.get(i).prefixLength());
+                if (hasBroadcast && plain[i] instanceof Inet4Address) {
+                    broadcast.set(withPrefixes[i], broadcastOf(addresses.get(i)));
+                }
             }
             NetworkInterface created = newInterface.newInstance(name, index, plain);
             displayName.set(created, name);
@@ -47,5 +54,10 @@ final class InterfaceFactory {
         } catch (ReflectiveOperationException e) {
             throw new UnsupportedJdkException("a NetworkInterface cannot be created (" + e + ")", e);
         }
+    }
+
+    private static InetAddress broadcastOf(Overlay.Address own) {
+        int hostBits = (int) (0xffff_ffffL >>> own.prefixLength());
+        return IpAddress.ofIpv4(IpAddress.of(own.address()).lowInt() | hostBits).toInetAddress();
     }
 }

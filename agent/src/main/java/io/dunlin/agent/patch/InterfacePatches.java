@@ -71,7 +71,8 @@ final class InterfacePatches implements PatchGroup {
         if (OverlayNames.isIpv4Only()) {
             addresses.removeIf(own -> own.address().getAddress().length != Integer.BYTES);
         }
-        NetworkInterface added = requireNonNull(factory).create(NAME, INDEX, addresses);
+        boolean hasMulticast = overlay.sockets().udpSockets().hasMulticast();
+        NetworkInterface added = requireNonNull(factory).create(NAME, INDEX, addresses, hasMulticast);
         List<InetAddress> own = Collections.list(added.getInetAddresses());
         InetAddress first = overlay.addresses().getFirst().address();
         return Map.ofEntries(
@@ -85,7 +86,7 @@ final class InterfacePatches implements PatchGroup {
                 Map.entry(UP, answering(true)),
                 Map.entry(LOOPBACK, answering(false)),
                 Map.entry(POINT_TO_POINT, answering(false)),
-                Map.entry(MULTICAST, answering(false)),
+                Map.entry(MULTICAST, answering(hasMulticast)),
                 Map.entry(MTU, answering(overlay.mtu())),
                 Map.entry(HARDWARE_ADDRESS, values -> isOverlay((NetworkInterface) values[0]) ? macOf(first) : null));
     }

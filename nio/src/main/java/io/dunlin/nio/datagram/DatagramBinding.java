@@ -7,6 +7,7 @@ import static java.net.StandardSocketOptions.SO_REUSEPORT;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.tcp.Loopback;
+import io.dunlin.tcp.sockets.MulticastState;
 import io.dunlin.tcp.sockets.UdpSocket;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -36,6 +37,8 @@ final class DatagramBinding {
     private final boolean isIpv4Only;
     private final Readiness readiness;
     private final Runnable changed;
+    private final MulticastRoute multicastRoute;
+    private final MulticastState multicast;
 
     // Written while holding this object's monitor.
     private volatile @Nullable InetSocketAddress local;
@@ -44,7 +47,8 @@ final class DatagramBinding {
     private volatile @Nullable KnownPeers overlayPeers;
     private volatile @Nullable KnownPeers hostPeers;
     private boolean isClient;
-    private boolean hasJoinedGroup;
+    private boolean hasHostGroup;
+    private boolean hasOverlayGroup;
     private boolean isClosed;
 
     /**
@@ -59,6 +63,17 @@ final class DatagramBinding {
         this.isIpv4Only = isIpv4Only;
         this.readiness = readiness;
         this.changed = changed;
+        this.multicastRoute = new MulticastRoute(routing);
+        this.multicast = routing.sockets().udpSockets().newMulticastState();
+    }
+
+    MulticastRoute multicastRoute() {
+        return multicastRoute;
+    }
+
+    /** Returns the memberships and options that apply to the overlay port, once there is one. */
+    MulticastState multicast() {
+        return multicast;
     }
 
     /** Returns the bound address, or null if the channel is not bound. */
@@ -89,7 +104,7 @@ final class DatagramBinding {
     /** Returns whether a datagram to the given destination uses the overlay. */
     boolean routesToOverlay(InetSocketAddress remote) {
         InetAddress address = remote.getAddress();
-        if (routing.isOverlay(address)) {
+        if (routing.isOverlay(address) || multicastRoute.usesOverlay(address, local)) {
             return true;
         }
         // A wildcard socket that is kept off the host remains reachable over loopback from the same endpoint.
@@ -109,8 +124,7 @@ final class DatagramBinding {
         InetSocketAddress wanted = address == null ? wildcard(0) : address;
         boolean isWildcard = wanted.getAddress().isAnyLocalAddress();
         isClient = isWildcard && wanted.getPort() == 0;
-        Routing.Side side =
-                isWildcard && hasJoinedGroup ? Routing.Side.BOTH : routing.listenerSide(wanted.getAddress());
+        Routing.Side side = listenerSide(wanted.getAddress());
         boolean isOverlayDown = routing.hasHost() && routing.sockets().isClosed();
         if (side == Routing.Side.HOST || (isOverlayDown && (side == Routing.Side.BOTH || isClient))) {
             local = bindHost(wanted, side == Routing.Side.OVERLAY);
@@ -121,6 +135,18 @@ final class DatagramBinding {
         } else {
             local = isClient ? bindBothToFreePort() : bindBoth(wanted);
         }
+    }
+
+    private Routing.Side listenerSide(InetAddress address) {
+        if (address.isAnyLocalAddress()) {
+            return hasHostGroup ? Routing.Side.BOTH : routing.listenerSide(address);
+        }
+        if (!multicastRoute.isOnBothNetworks(address)) {
+            return routing.listenerSide(address);
+        }
+        // A port for a group is useless on the host until the channel joins there, but broadcasts need no membership.
+        boolean needsHost = address.isMulticastAddress() ? hasHostGroup : routing.listensOnHost();
+        return needsHost ? Routing.Side.BOTH : Routing.Side.OVERLAY;
     }
 
     private InetSocketAddress bindBoth(InetSocketAddress wanted) throws IOException {
@@ -180,7 +206,8 @@ final class DatagramBinding {
         // As in the JDK, the IPv4 wildcard includes IPv6 unless the channel was opened for IPv4 only.
         InetAddress own = address.getAddress().isAnyLocalAddress() && !isIpv4Only ? null : address.getAddress();
         int receiveBufferSize = receiveBufferSize();
-        UdpSocket opened = routing.sockets().udpSockets().bind(own, address.getPort(), sharesPort(), changed);
+        UdpSocket opened =
+                routing.sockets().udpSockets().bind(own, address.getPort(), sharesPort(), multicast, changed);
         opened.setReceiveBufferSize(receiveBufferSize);
         return opened;
     }
@@ -229,7 +256,7 @@ final class DatagramBinding {
         }
         KnownPeers peers = overlayPeers;
         if (peers != null) {
-            peers.add(destination);
+            peers.add(destination, routing.sockets().udpSockets());
         }
         return current;
     }
@@ -258,12 +285,15 @@ final class DatagramBinding {
         }
         KnownPeers peers = hostPeers;
         if (peers != null) {
-            peers.add(destination);
+            peers.add(destination, routing.sockets().udpSockets());
         }
     }
 
     private synchronized void addHostPort() throws IOException {
         requireOpen();
+        if (hasOverlayGroup) {
+            bindIfUnbound();
+        }
         InetSocketAddress bound = local;
         if (bound == null) {
             isClient = true;
@@ -280,14 +310,14 @@ final class DatagramBinding {
     }
 
     /**
-     * Makes a wildcard channel listen on the host, now or when it is bound, because it has joined a multicast group
-     * there.
+     * Makes a channel on the wildcard address or on a group's address listen on the host, now or when it is bound,
+     * because it has joined a multicast group there.
      */
-    synchronized void prepareForGroup() throws IOException {
+    synchronized void prepareForHostGroup() throws IOException {
         requireOpen();
-        hasJoinedGroup = true;
+        hasHostGroup = true;
         InetSocketAddress bound = local;
-        if (bound == null || !bound.getAddress().isAnyLocalAddress()) {
+        if (bound == null || !canReceiveMulticast(bound.getAddress())) {
             return;
         }
         if (!isOnHost) {
@@ -300,19 +330,34 @@ final class DatagramBinding {
         hostPeers = null;
     }
 
+    /** Does for the overlay what {@link #prepareForHostGroup} does for the host. */
+    synchronized void prepareForOverlayGroup() throws IOException {
+        requireOpen();
+        hasOverlayGroup = true;
+        InetSocketAddress bound = local;
+        if (overlay == null && bound != null && canReceiveMulticast(bound.getAddress())) {
+            use(openOverlay(bound));
+        }
+    }
+
+    private static boolean canReceiveMulticast(InetAddress bound) {
+        return bound.isAnyLocalAddress() || bound.isMulticastAddress();
+    }
+
     private void requireOpen() throws ClosedChannelException {
         if (isClosed) {
             throw new ClosedChannelException();
         }
     }
 
-    /** Closes both ports. */
+    /** Closes both ports, and leaves all groups. */
     synchronized void close() throws IOException {
         isClosed = true;
         UdpSocket current = overlay;
         if (current != null) {
             current.close();
         }
+        multicast.close();
         host.close();
     }
 }

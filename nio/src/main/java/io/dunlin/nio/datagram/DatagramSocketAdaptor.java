@@ -9,7 +9,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketOption;
@@ -21,7 +20,6 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.IllegalBlockingModeException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * classes call a private delegate. Thread-safe.
  */
 @SuppressWarnings({"deprecation", "removal"})
-final class DatagramSocketAdaptor extends HostSocketOptions {
+final class DatagramSocketAdaptor extends MulticastSocketMethods {
     private final OverlayDatagramChannel channel;
     private final boolean exposesChannel;
     private final ReentrantLock receiveLock = new ReentrantLock();
@@ -41,7 +39,7 @@ final class DatagramSocketAdaptor extends HostSocketOptions {
     private volatile int timeoutMillis;
 
     DatagramSocketAdaptor(OverlayDatagramChannel channel, boolean exposesChannel) throws IOException {
-        super(channel.multicast().socket());
+        super(channel.multicast());
         this.channel = channel;
         this.exposesChannel = exposesChannel;
     }
@@ -170,7 +168,7 @@ final class DatagramSocketAdaptor extends HostSocketOptions {
         return address;
     }
 
-    private static SocketException toSocketException(Exception cause) {
+    static SocketException toSocketException(Exception cause) {
         return switch (cause) {
             case SocketException same -> same;
             case ClosedChannelException _ -> new SocketException("Socket is closed", cause);
@@ -283,31 +281,8 @@ final class DatagramSocketAdaptor extends HostSocketOptions {
         return this;
     }
 
-    // ------------------------------------------------------------------ multicast
-
     @Override
-    public void joinGroup(SocketAddress group, @Nullable NetworkInterface device) throws IOException {
-        channel.multicast().joinGroup(group, device);
-    }
-
-    @Override
-    public void joinGroup(InetAddress group) throws IOException {
-        try {
-            joinGroup(new InetSocketAddress(Objects.requireNonNull(group), 0), null);
-        } catch (IllegalArgumentException e) {
-            throw new SocketException("joinGroup failed", e);
-        }
-    }
-
-    @Override
-    public void setNetworkInterface(NetworkInterface device) throws SocketException {
-        channel.multicast().requireHost(device);
-        host.setNetworkInterface(device);
-    }
-
-    @Override
-    public void setInterface(@Nullable InetAddress address) throws SocketException {
-        channel.multicast().requireHost(address == null ? null : NetworkInterface.getByInetAddress(address));
-        host.setInterface(address);
+    public <T> T getOption(SocketOption<T> name) throws IOException {
+        return channel.getOption(name);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.nio.datagram;
 
+import io.dunlin.tcp.sockets.UdpSockets;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
@@ -26,7 +27,7 @@ final class KnownPeers {
     private boolean acceptsAll;
 
     /** Accepts replies to a datagram that is sent to the given address. */
-    synchronized void add(InetAddress destination) throws SocketException {
+    synchronized void add(InetAddress destination, UdpSockets overlay) throws SocketException {
         if (acceptsAll || peers.put(destination, true) != null) {
             return;
         }
@@ -35,7 +36,9 @@ final class KnownPeers {
         }
         // A reply over loopback may come from another loopback address, and a reply to a group from any address.
         acceptsLoopback |= destination.isLoopbackAddress() || destination.isAnyLocalAddress();
-        acceptsAll = destination.isMulticastAddress() || broadcastAddresses().contains(destination);
+        acceptsAll = destination.isMulticastAddress()
+                || overlay.isGroupOrBroadcast(destination)
+                || broadcastAddresses().contains(destination);
     }
 
     synchronized boolean accepts(InetAddress sender) {

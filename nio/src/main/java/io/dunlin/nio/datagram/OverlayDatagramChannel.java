@@ -45,7 +45,7 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
     private final boolean isIpv4Only;
     private final DatagramTransport transport;
     private final BlockingRules blocking;
-    private final HostMulticast multicast;
+    private final ChannelMulticast multicast;
     private final Cleaner.Cleanable cleanup;
 
     // A thread that needs both locks acquires the read lock first.
@@ -74,7 +74,7 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
         this.isIpv4Only = StandardProtocolFamily.INET.equals(family);
         this.transport = new DatagramTransport(routing, host, isIpv4Only);
         this.blocking = new BlockingRules(this, transport.readiness());
-        this.multicast = new HostMulticast(routing, host, transport.binding());
+        this.multicast = new ChannelMulticast(this, routing, host, transport.binding(), isIpv4Only);
         this.cleanup = transport.closeWhenUnreachable(this);
     }
 
@@ -107,7 +107,7 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
         return transport;
     }
 
-    HostMulticast multicast() {
+    ChannelMulticast multicast() {
         return multicast;
     }
 
@@ -190,18 +190,24 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
     public <T> DatagramChannel setOption(SocketOption<T> name, T value) throws IOException {
         if (StandardSocketOptions.IP_MULTICAST_IF.equals(name) && value instanceof NetworkInterface device) {
             requireOpen();
-            multicast.requireHost(device);
+            multicast.setInterface(device);
+            return this;
         }
         host.setOption(name, value);
         if (StandardSocketOptions.SO_RCVBUF.equals(name)) {
             transport.binding().updateReceiveBufferSize();
+        } else {
+            multicast.onOptionChanged(name);
         }
         return this;
     }
 
     @Override
     public <T> T getOption(SocketOption<T> name) throws IOException {
-        return host.getOption(name);
+        T value = host.getOption(name);
+        NetworkInterface overlay =
+                StandardSocketOptions.IP_MULTICAST_IF.equals(name) ? multicast.overlayInterface() : null;
+        return overlay == null ? value : name.type().cast(overlay);
     }
 
     @Override
@@ -211,12 +217,12 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
 
     @Override
     public MembershipKey join(InetAddress group, NetworkInterface device) throws IOException {
-        return multicast.join(this, group, device, null);
+        return multicast.join(group, device, null);
     }
 
     @Override
     public MembershipKey join(InetAddress group, NetworkInterface device, InetAddress source) throws IOException {
-        return multicast.join(this, group, device, Objects.requireNonNull(source));
+        return multicast.join(group, device, Objects.requireNonNull(source));
     }
 
     // ------------------------------------------------------------------ receiving

@@ -6,6 +6,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *     byte[] response = socket.receive(Duration.ofSeconds(2)).toBytes();
  * }
  * }</pre>
+ *
+ * <p>On a network with multicast, the socket can {@linkplain #joinGroup join groups}, and can send to groups and to
+ * broadcast addresses. It receives the broadcasts to its port.
  */
 public final class OverlayDatagramSocket implements AutoCloseable {
     private static final int MAX_PORT = 65_535;
@@ -33,6 +37,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     private final SocketHost host;
     private final Condition changed;
     private final UdpPort port;
+    private final MulticastState multicast;
     private volatile @Nullable InetSocketAddress peer; // Written while holding the socket stack's lock.
     private boolean isClosed; // Guarded by the socket stack's lock.
 
@@ -61,12 +66,14 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         }
         this.host = host;
         this.changed = host.newCondition();
+        this.multicast = host.udpSockets().newMulticastState();
         host.lock();
         try {
             UdpPort opened = host.udp().open(null, port, changed::signalAll);
             if (opened == null) {
                 throw new BindException("Address already in use: UDP port " + port + " of this endpoint");
             }
+            opened.setMulticast(multicast);
             this.port = opened;
         } finally {
             host.unlock();
@@ -93,6 +100,37 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         } finally {
             host.unlock();
         }
+    }
+
+    /**
+     * Joins a multicast group, so that the socket receives the group's datagrams to its port. Senders on other nodes
+     * learn of the membership by gossip, and do not send to this node before then.
+     *
+     * @throws SocketException if the network has no multicast, the address is not a group, the socket is already a member,
+     *     or the endpoint has joined too many groups
+     */
+    public void joinGroup(InetAddress group) throws SocketException {
+        if (multicast.isMember(group)) {
+            throw new SocketException("Already a member of group " + group.getHostAddress());
+        }
+        multicast.join(group, null);
+    }
+
+    /**
+     * Leaves a multicast group. Closing the socket leaves all its groups.
+     *
+     * @throws SocketException if the socket is not a member
+     */
+    public void leaveGroup(InetAddress group) throws SocketException {
+        if (!multicast.isMember(group)) {
+            throw new SocketException("Not a member of group " + group.getHostAddress());
+        }
+        multicast.leave(group, null);
+    }
+
+    /** Sets whether members on this endpoint receive the multicast that this socket sends. By default, they do. */
+    public void setMulticastLoopback(boolean isOn) {
+        multicast.setLoopback(isOn);
     }
 
     /** Sends a datagram to the {@linkplain #connect connected} peer. */
@@ -133,7 +171,16 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         } catch (InterruptedIOException e) {
             throw closedByInterrupt(e);
         } finally {
-            host.unlock();
+            unlock();
+        }
+    }
+
+    /** Releases the stack's lock, and then leaves the groups if an interrupt has closed the port in the meantime. */
+    private void unlock() {
+        boolean wasClosed = isClosed;
+        host.unlock();
+        if (wasClosed) {
+            multicast.close();
         }
     }
 
@@ -151,7 +198,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     }
 
     private SocketException closedByInterrupt(InterruptedIOException cause) {
-        close();
+        closePort();
         return new SocketException("Closed by interrupt", cause);
     }
 
@@ -179,7 +226,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
                 awaitChange(deadline);
             }
         } finally {
-            host.unlock();
+            unlock();
         }
     }
 
@@ -193,6 +240,11 @@ public final class OverlayDatagramSocket implements AutoCloseable {
 
     @Override
     public void close() {
+        closePort();
+        multicast.close();
+    }
+
+    private void closePort() {
         host.lock();
         try {
             isClosed = true;

@@ -94,11 +94,17 @@ public final class SocketHost implements AutoCloseable {
             LongSupplier nanoClock,
             RandomGenerator random,
             BufferBudget budget) {
-        this(name, device, addresses, names, new Routes() {}, new SocketHosts(nanoClock, random, budget));
+        this(name, device, addresses, names, new Routes() {}, null, new SocketHosts(nanoClock, random, budget));
     }
 
     SocketHost(
-            String name, MemoryDevice device, List<IpAddress> addresses, Names names, Routes routes, SocketHosts node) {
+            String name,
+            MemoryDevice device,
+            List<IpAddress> addresses,
+            Names names,
+            Routes routes,
+            @Nullable MulticastLink multicast,
+            SocketHosts node) {
         RandomGenerator random = node.random();
         this.device = new SocketDevice(device, this);
         this.names = names;
@@ -114,7 +120,9 @@ public final class SocketHost implements AutoCloseable {
         this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
         this.lock = new StackLock(this, this.device, timer, mutex);
         this.tcpSockets = new TcpSockets(this, addresses, routes, random);
-        this.udpSockets = new UdpSockets(this, addresses, routes);
+        this.udpSockets = new UdpSockets(this, addresses, routes, multicast);
+        udp.enableMulticast(
+                udpSockets.groups(), (packet, bytes) -> this.device.loopback().add(packet, 0, bytes));
         timer.start();
         device.handOver(this.device);
     }

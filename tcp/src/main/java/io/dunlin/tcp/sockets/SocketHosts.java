@@ -75,7 +75,18 @@ public final class SocketHosts {
      * @param addresses the stack's local addresses
      */
     public SocketHost open(String name, MemoryDevice device, List<IpAddress> addresses, Names names, Routes routes) {
-        return new SocketHost(name, device, addresses, names, routes, this);
+        return new SocketHost(name, device, addresses, names, routes, null, this);
+    }
+
+    /** Starts a socket stack like the other method, on a network that carries multicast and broadcast. */
+    public SocketHost open(
+            String name,
+            MemoryDevice device,
+            List<IpAddress> addresses,
+            Names names,
+            Routes routes,
+            MulticastLink multicast) {
+        return new SocketHost(name, device, addresses, names, routes, multicast, this);
     }
 
     LongSupplier nanoClock() {

@@ -25,6 +25,7 @@ public final class UdpSocket implements AutoCloseable {
 
     private final SocketHost host;
     private final UdpSockets sockets;
+    private final MulticastState multicast;
     private final Runnable changed;
     private final UdpPort port;
 
@@ -44,9 +45,11 @@ public final class UdpSocket implements AutoCloseable {
         UdpPort bind(Runnable changed) throws BindException;
     }
 
-    UdpSocket(SocketHost host, UdpSockets sockets, Runnable changed, Binder binder) throws BindException {
+    UdpSocket(SocketHost host, UdpSockets sockets, MulticastState multicast, Runnable changed, Binder binder)
+            throws BindException {
         this.host = host;
         this.sockets = sockets;
+        this.multicast = multicast;
         this.changed = changed;
         this.port = binder.bind(this::onPortChange);
     }
@@ -192,7 +195,11 @@ public final class UdpSocket implements AutoCloseable {
         return targetIp;
     }
 
-    private IpAddress source(IpAddress to) throws NoRouteToHostException {
+    private IpAddress source(IpAddress to) throws SocketException {
+        if (sockets.groups().isBroadcast(to) && !multicast.mayBroadcast()) {
+            // The JDK reports the kernel's EACCES with this class.
+            throw new BindException("Permission denied: set SO_BROADCAST to send to " + to);
+        }
         IpAddress source = sockets.hasRoute(to) ? port.source(to) : null;
         if (source == null) {
             throw new NoRouteToHostException("Network is unreachable: no overlay route from this socket to " + to);

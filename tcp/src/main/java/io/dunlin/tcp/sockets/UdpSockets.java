@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.GroupAddresses;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.UdpPort;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -17,14 +18,18 @@ public final class UdpSockets {
     private final SocketHost host;
     private final List<IpAddress> addresses;
     private final Routes routes;
+    private final @Nullable MulticastLink link;
+    private final GroupAddresses groups;
 
     /** The sockets that wait for space in the device's transmit queue. Guarded by the socket stack's lock. */
     private final Queue<UdpSocket> blockedSenders = new ArrayDeque<>();
 
-    UdpSockets(SocketHost host, List<IpAddress> addresses, Routes routes) {
+    UdpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, @Nullable MulticastLink link) {
         this.host = host;
         this.addresses = List.copyOf(addresses);
         this.routes = routes;
+        this.link = link;
+        this.groups = link == null ? GroupAddresses.NONE : GroupAddresses.withBroadcasts(link.broadcastAddresses());
     }
 
     /**
@@ -39,22 +44,34 @@ public final class UdpSockets {
      */
     public UdpSocket bind(@Nullable InetAddress address, int port, boolean isShared, Runnable changed)
             throws SocketException {
+        return bind(address, port, isShared, newMulticastState(), changed);
+    }
+
+    /**
+     * Binds a socket like the other method, with memberships and options that the caller controls and must close. On a
+     * network with multicast, the address may also be a group or a broadcast address, to receive only what is sent there.
+     */
+    public UdpSocket bind(
+            @Nullable InetAddress address, int port, boolean isShared, MulticastState multicast, Runnable changed)
+            throws SocketException {
         IpAddress local = address == null ? null : IpAddress.of(address);
         if (address != null
                 && local != null
                 && !address.isAnyLocalAddress()
                 && !addresses.contains(local)
+                && !groups.contains(local)
                 && !Loopback.is(local)) {
             throw new BindException("Cannot assign requested address");
         }
         host.lock();
         try {
             requireOpen();
-            return new UdpSocket(host, this, changed, onChange -> {
+            return new UdpSocket(host, this, multicast, changed, onChange -> {
                 UdpPort bound = host.udp().bind(local, port, isShared, onChange);
                 if (bound == null) {
                     throw PortBindings.inUse();
                 }
+                bound.setMulticast(multicast);
                 return bound;
             });
         } finally {
@@ -73,6 +90,64 @@ public final class UdpSockets {
         }
     }
 
+    /** Returns whether the endpoint's network carries multicast and broadcast. */
+    public boolean hasMulticast() {
+        return link != null;
+    }
+
+    /**
+     * Returns whether the address is a multicast group or a broadcast address that this endpoint can use. That requires a
+     * network with multicast, and a local address of the same IP version.
+     */
+    public boolean isGroupOrBroadcast(InetAddress address) {
+        if (link == null) {
+            return false;
+        }
+        IpAddress candidate = IpAddress.of(address);
+        return groups.contains(candidate) && hasAddressLike(candidate);
+    }
+
+    private boolean hasAddressLike(IpAddress other) {
+        for (int i = 0; i < addresses.size(); i++) {
+            if (addresses.get(i).isIpv4() == other.isIpv4()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the state of a new socket, which has joined no group. */
+    public MulticastState newMulticastState() {
+        return new MulticastState(this);
+    }
+
+    GroupAddresses groups() {
+        return groups;
+    }
+
+    void join(IpAddress group) throws SocketException {
+        requireOpen();
+        if (link == null) {
+            throw new SocketException(
+                    "Cannot join " + group + ": the overlay network was created without the multicast option");
+        }
+        if (!hasAddressLike(group)) {
+            throw new SocketException("Cannot join " + group + ": the overlay endpoint has no "
+                    + (group.isIpv4() ? "IPv4" : "IPv6") + " address");
+        }
+        try {
+            link.join(group);
+        } catch (IllegalStateException e) {
+            throw new SocketException("Cannot join " + group + ": " + e.getMessage(), e);
+        }
+    }
+
+    void leave(IpAddress group) {
+        if (link != null) {
+            link.leave(group);
+        }
+    }
+
     void requireOpen() throws SocketException {
         if (host.isClosed()) {
             throw new SocketException("Network is down: the overlay endpoint is closed");
@@ -80,7 +155,7 @@ public final class UdpSockets {
     }
 
     boolean hasRoute(IpAddress destination) {
-        return Loopback.is(destination) || routes.hasRoute(destination);
+        return Loopback.is(destination) || groups.contains(destination) || routes.hasRoute(destination);
     }
 
     /** Notifies a socket after the next poll by the data path worker. The caller must hold the socket stack's lock. */

@@ -8,11 +8,11 @@ import java.nio.channels.MulticastChannel;
 import org.jspecify.annotations.Nullable;
 
 /** A membership of a multicast group on the host. It differs from the JDK's key only in the channel that it reports. */
-final class GroupMembership extends MembershipKey {
+final class HostMembership extends MembershipKey {
     private final MulticastChannel channel;
     private final MembershipKey host;
 
-    GroupMembership(MulticastChannel channel, MembershipKey host) {
+    HostMembership(MulticastChannel channel, MembershipKey host) {
         this.channel = channel;
         this.host = host;
     }
