@@ -10,8 +10,11 @@ import io.dunlin.node.records.ServiceRole;
 import io.dunlin.node.services.EndpointHealth;
 import io.dunlin.node.services.NameInNetwork;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +22,72 @@ import org.jspecify.annotations.Nullable;
  * or drain state. {@link NetworkServices} documents the operations. Thread-safe.
  */
 final class LocalBackends {
+    /** The maximum number of expected services. It leaves space for the service of the endpoint's specification. */
+    private static final int MAX_EXPECTED = EndpointRecord.MAX_ADDITIONAL_SERVICES;
+
     private final NodeContext node;
     private final OverlayNetwork network;
+
+    /** The services that endpoints are expected to back, by the endpoint's name in lower case. Guarded by the node's lock. */
+    private final Map<String, List<String>> expected = new HashMap<>();
 
     LocalBackends(NodeContext node, OverlayNetwork network) {
         this.node = node;
         this.network = network;
+    }
+
+    void expect(String endpoint, List<String> services) {
+        LegalName.check("endpoint", endpoint);
+        services.forEach(service -> LegalName.check("service", service));
+        if (services.size() > MAX_EXPECTED) {
+            throw new IllegalArgumentException("endpoint \"" + endpoint + "\" is declared for " + services.size()
+                    + " services: expected at most " + MAX_EXPECTED);
+        }
+        node.change(() -> {
+            if (services.isEmpty()) {
+                expected.remove(lowerCase(endpoint));
+                return;
+            }
+            expected.put(lowerCase(endpoint), List.copyOf(services));
+            for (Endpoint attached : network.endpoints()) {
+                if (attached.spec().name().equalsIgnoreCase(endpoint)) {
+                    reannounce(attached, withExpected(attached));
+                }
+            }
+        });
+    }
+
+    /**
+     * Adds the expected services to the record of a new endpoint, and guards it. Call this before the record is
+     * announced and the route is published. The caller must be inside {@link NodeContext#change}.
+     */
+    void attached(Endpoint endpoint) {
+        endpoint.setRecord(withExpected(endpoint));
+        network.policies().guard(endpoint);
+    }
+
+    /** Forgets an endpoint whose device the workers have released. The caller must hold the node's lock. */
+    void detached(Endpoint endpoint) {
+        network.policies().detached(endpoint);
+    }
+
+    /** Returns the endpoint's record with the expected services. If it lacked one, it now awaits its assignment. */
+    private EndpointRecord withExpected(Endpoint endpoint) {
+        List<String> current = endpoint.record().services();
+        List<String> missing = missingFrom(current, endpoint);
+        if (missing.isEmpty()) {
+            return endpoint.record();
+        }
+        List<String> all = union(current, missing);
+        var _ = withServices(endpoint, all); // validates the number of services
+        endpoint.health().setAwaitsAssignment(true);
+        return withServices(endpoint, all);
+    }
+
+    private List<String> missingFrom(List<String> services, Endpoint endpoint) {
+        return expected.getOrDefault(lowerCase(endpoint.spec().name()), List.of()).stream()
+                .filter(service -> services.stream().noneMatch(service::equalsIgnoreCase))
+                .toList();
     }
 
     void assign(String endpoint, List<String> services) {
@@ -34,23 +97,36 @@ final class LocalBackends {
         }
         node.change(() -> {
             Endpoint assigned = require(endpoint);
-            if (services.isEmpty()) {
-                reannounce(assigned, assigned.record().withServices(null, List.of()));
-            } else {
-                ServiceRole role =
-                        ServiceRole.of(services.getFirst(), assigned.spec().weight());
-                reannounce(
-                        assigned,
-                        assigned.record()
-                                .withServices(assigned.health().of(role), services.subList(1, services.size())));
+            List<String> missing = missingFrom(services, assigned);
+            List<String> all = union(services, missing);
+            var _ = withServices(assigned, all); // validates the number of services
+            if (missing.isEmpty()) {
+                assigned.health().setAwaitsAssignment(false);
             }
+            reannounce(assigned, withServices(assigned, all));
             node.clients()
                     .serve(
                             network.vni(),
-                            services,
+                            all,
                             assigned.spec().addresses(),
                             network.spec().subnets());
         });
+    }
+
+    private static EndpointRecord withServices(Endpoint endpoint, List<String> services) {
+        if (services.isEmpty()) {
+            return endpoint.record().withServices(null, List.of());
+        }
+        ServiceRole role = ServiceRole.of(services.getFirst(), endpoint.spec().weight());
+        return endpoint.record().withServices(endpoint.health().of(role), services.subList(1, services.size()));
+    }
+
+    private static List<String> union(List<String> services, List<String> missing) {
+        return Stream.concat(services.stream(), missing.stream()).toList();
+    }
+
+    private static String lowerCase(String name) {
+        return name.toLowerCase(Locale.ROOT);
     }
 
     void setReadiness(String endpoint, Readiness readiness) {
@@ -138,6 +214,9 @@ final class LocalBackends {
         }
         String name = endpoint.spec().name();
         endpoint.setRecord(after);
+        if (!after.services().equals(before.services())) {
+            network.policies().guard(endpoint);
+        }
         ClusterMember member = node.member();
         if (member != null) {
             member.announce(name, after);

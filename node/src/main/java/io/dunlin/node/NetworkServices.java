@@ -80,6 +80,29 @@ public final class NetworkServices {
         }
     }
 
+    /** Implements {@link OverlayNetwork#service(RestrictedServiceSpec)}. */
+    OverlayService add(RestrictedServiceSpec requested) throws IOException {
+        ServiceSpec spec = requested.spec();
+        NetworkPolicies policies = network.policies();
+        AccessPolicy previous = node.change(() -> {
+            // A request that is bound to fail must not change the rules, even briefly.
+            requireFree(spec, nameOf(spec));
+            ServiceRecord existing = definitions().oldest(nameOf(spec));
+            if (existing != null) {
+                requireMatching(spec, existing);
+            }
+            AccessPolicy current = policies.get(spec.name());
+            policies.set(spec.name(), requested.policy());
+            return current;
+        });
+        try {
+            return add(spec);
+        } catch (IOException | RuntimeException e) {
+            node.change(() -> policies.restore(spec.name(), requested.policy(), previous));
+            throw e;
+        }
+    }
+
     /**
      * Joins an existing service with the given name, so that this node also announces the service through gossip.
      * Returns null if no node in the cluster announces that service.
@@ -119,13 +142,17 @@ public final class NetworkServices {
     }
 
     private OverlayService join(ServiceSpec requested, NameInNetwork name, ServiceRecord existing) {
+        requireMatching(requested, existing);
+        claimVips(existing);
+        return register(name, existing);
+    }
+
+    private void requireMatching(ServiceSpec requested, ServiceRecord existing) {
         if (!requested.matches(existing.spec())) {
             throw new IllegalStateException("network \"" + networkName() + "\" already has a different service \""
                     + requested.name() + "\", created by node \"" + existing.creator() + "\": existing: "
                     + existing.spec().describe() + "; requested: " + requested.describe());
         }
-        claimVips(existing);
-        return register(name, existing);
     }
 
     private OverlayService register(NameInNetwork name, ServiceRecord record) {
@@ -286,6 +313,23 @@ public final class NetworkServices {
     }
 
     /**
+     * Replaces the labels that the backends of a service inherit, as seen by the access rules and {@linkplain Caller
+     * callers} of this node. They override an endpoint's own labels. The service need not exist yet, and an empty map
+     * removes its labels. Like aliases, they are not announced to other nodes; in a swarm, each node gets them from the
+     * managers.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if the network is closed
+     */
+    public void setLabels(String service, Map<String, String> labels) {
+        LegalName.check("service", service);
+        node.change(() -> {
+            network.requireOpen();
+            node.identities().setLabels(network.vni(), service, labels);
+        });
+    }
+
+    /**
      * Sets the services for which a local endpoint is a backend, replacing any previous assignment. The services need
      * not exist yet. If the endpoint is drained or fails its health check, all of these services are affected.
      *
@@ -295,6 +339,22 @@ public final class NetworkServices {
      */
     public void assign(String endpoint, List<String> services) {
         backends.assign(endpoint, services);
+    }
+
+    /**
+     * Declares the services for which an endpoint will be a backend, usually before it is attached. Its first
+     * announcement then carries them, so their {@linkplain NetworkPolicies policies} guard it from its first packet, and
+     * other services recognize it as a caller. It is a {@linkplain Readiness#STARTING starting} backend, which receives
+     * no flows, until one call of {@link #assign} names all of these services.
+     *
+     * <p>The declaration also applies to later endpoints with the same name, and {@code assign} cannot remove its
+     * services. Clearing it does not change an attached endpoint.
+     *
+     * @param services the names of up to eight services, or an empty list to clear the declaration
+     * @throws IllegalArgumentException if a name is invalid, or there are too many services
+     */
+    public void expect(String endpoint, List<String> services) {
+        backends.expect(endpoint, services);
     }
 
     /**

@@ -102,6 +102,7 @@ final class NodeNetworks {
         node.gateway().opened(network.vni(), network.spec().subnets());
         node.route(network.plan()::writeRoutes);
         node.services().opened(network.vni(), network.zone(), network.addresses());
+        network.policies().learn();
         return network;
     }
 

@@ -46,6 +46,7 @@ record NodeProblems(
             problems.addAll(ofFreePort());
         }
         for (OverlayNetwork network : node.networks()) {
+            problems.addAll(network.policies().problems());
             network.services()
                     .all()
                     .forEach(service -> ofService(network, service).ifPresent(problems::add));

@@ -113,10 +113,11 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     /** Returns the record that describes this node to its peers. */
     NodeRecord record() {
         var ordinary = NodeRecord.of(
-                context.config().port(),
-                context.reachedAt(),
-                context.dataPaths().port(),
-                context.prober().discriminator());
+                        context.config().port(),
+                        context.reachedAt(),
+                        context.dataPaths().port(),
+                        context.prober().discriminator())
+                .withPolicies();
         PathAgent current = agent;
         return current == null
                 ? ordinary

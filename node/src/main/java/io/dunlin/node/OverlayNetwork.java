@@ -51,6 +51,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private final SubnetPlan plan;
     private final ZoneSpec zone;
     private final NetworkServices services;
+    private final NetworkPolicies policies;
     private final NetworkEgress egress;
     private final NetworkPorts ports;
 
@@ -82,6 +83,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.plan = new SubnetPlan(spec, node.addresses().gateways(spec.name()), mtu);
         this.zone = node.config().names().zone(spec);
         this.services = new NetworkServices(node, this);
+        this.policies = new NetworkPolicies(node, this);
         this.egress = new NetworkEgress(node, this);
         this.ports = new NetworkPorts(node, this);
     }
@@ -319,11 +321,12 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             node.names().attached(vni, spec, endpoint, options.isAnsweredAnywhere(), plan.gatewaysOf(endpoint));
             node.isolated().attached(this, attached);
+            services.backends().attached(attached); // adds the expected services to the record, and guards the endpoint
             ClusterMember member = node.member();
             if (member != null) {
-                member.announce(endpoint.name(), record);
+                member.announce(endpoint.name(), attached.record());
             }
-            node.services().attached(node.name(), endpoint.name(), record);
+            node.services().attached(node.name(), endpoint.name(), attached.record());
             RareEvents.endpoint(node.name(), spec.name(), endpoint.name(), "attached");
             return attached;
         });
@@ -412,6 +415,22 @@ public final class OverlayNetwork implements AutoCloseable {
         return services.add(service);
     }
 
+    /**
+     * Sets a service's {@linkplain NetworkPolicies#set policy}, and then creates the service as {@link
+     * #service(ServiceSpec)} does. If that fails, the previous policy is restored. Closing the service leaves its policy
+     * in force, because its backends remain reachable at their own addresses.
+     *
+     * @throws IllegalStateException as for {@link #service(ServiceSpec)} and {@link NetworkPolicies#set}
+     */
+    public OverlayService service(RestrictedServiceSpec service) throws IOException {
+        return services.add(service);
+    }
+
+    /** Returns the policies that say who may call the network's services. */
+    public NetworkPolicies policies() {
+        return policies;
+    }
+
     /** Returns the network's known services and their backends. */
     public NetworkServices services() {
         return services;
@@ -490,6 +509,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.devices().release(endpoint.device());
         } finally {
             node.isolated().detached(this, endpoint);
+            services.backends().detached(endpoint);
             detachedTraffic = detachedTraffic.plus(endpoint.traffic());
             endpoint.cleanUp();
             if (endpoint.options().reservation().isEmpty()) {
@@ -636,6 +656,7 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             closed = true;
             services.close();
+            policies.close();
             List.copyOf(remotes.values()).forEach(this::removeRemote);
             IOException failure = null;
             for (Endpoint endpoint : new ArrayList<>(endpoints.values()).reversed()) {

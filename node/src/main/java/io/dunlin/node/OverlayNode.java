@@ -11,6 +11,7 @@ import io.dunlin.node.mesh.MeshWarmUp;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.RowConsumer;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.services.HealthChecks;
 import io.dunlin.node.workers.WarmUp;
@@ -520,6 +521,7 @@ public final class OverlayNode implements AutoCloseable {
     private void learn(List<ClusterMember.Update> batch) {
         context.change(() -> {
             if (!closed) {
+                networks.all().forEach(network -> network.policies().learn());
                 batch.forEach(this::learn);
                 cluster.traversal().publishPeers();
                 networks.adoptOlderServices();
@@ -530,6 +532,10 @@ public final class OverlayNode implements AutoCloseable {
 
     private void learn(ClusterMember.Update update) {
         switch (update) {
+            // NetworkPolicies reads its table itself; these updates only wake the node.
+            case ClusterMember.Update.Changed(var change)
+            when change.row().table().equals(PolicyRecord.TABLE) -> {}
+            case ClusterMember.Update.OwnerExpired(var table, var _) when table.equals(PolicyRecord.TABLE) -> {}
             case ClusterMember.Update.Changed(var change) ->
                 consumerOf(change.row().table()).apply(change);
             case ClusterMember.Update.OwnerExpired(var table, var owner) ->

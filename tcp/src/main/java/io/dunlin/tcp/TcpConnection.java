@@ -80,6 +80,11 @@ public final class TcpConnection {
         return failure;
     }
 
+    /** Returns whether this side opened the connection (active open). */
+    public boolean isOutgoing() {
+        return listener == null;
+    }
+
     public IpAddress localAddress() {
         return tuple.local();
     }

@@ -436,6 +436,11 @@ public final class TcpStack {
         listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
     }
 
+    /** Returns whether a port has a listener, on any address. */
+    public boolean isListening(int port) {
+        return listeners.containsKey(port);
+    }
+
     /** Returns whether any port has a listener. */
     public boolean hasListeners() {
         return !listeners.isEmpty();

@@ -18,6 +18,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -130,6 +131,7 @@ public final class ClusterMember implements AutoCloseable {
         member.watch(member.nodes);
         member.watch(member.endpoints);
         member.watch(member.services);
+        member.watch(member.table(PolicyRecord.TABLE));
         member.dispatcher.start();
         return member;
     }
@@ -156,12 +158,33 @@ public final class ClusterMember implements AutoCloseable {
             while (true) {
                 batch.add(updates.take());
                 updates.drainTo(batch, MAX_BATCH - 1);
+                if (batch.stream().anyMatch(ClusterMember::addsNode)) {
+                    awaitCurrentMessage();
+                }
                 learn(batch, learn);
                 undelivered.addAndGet(-batch.size());
                 batch.clear();
             }
         } catch (InterruptedException e) {
             // interrupted by close(): exit the dispatcher thread
+        }
+    }
+
+    private static boolean addsNode(Update update) {
+        return update instanceof Update.Changed(RowChange.Added(Row row))
+                && row.table().equals(NodeRecord.TABLE);
+    }
+
+    /**
+     * Waits until the gossip thread has stored the message that it is working on. The node then finds a new peer's access
+     * policies in their table before it accepts packets from that peer's endpoints.
+     */
+    private void awaitCurrentMessage() throws InterruptedException {
+        try {
+            // No row has an empty key, so this only takes a turn on the gossip thread.
+            nodes.remove("").get(SYNCHRONIZE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException | IllegalStateException e) {
+            LOG.debug("node {}: gossip is busy or has stopped", gossip.config().name(), e);
         }
     }
 

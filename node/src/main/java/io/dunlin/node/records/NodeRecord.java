@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param reachesFreePorts whether the node can exchange packets with nodes on free ports
  * @param freePort where the node's data path listens, or null if it listens on {@code port}
  * @param paths what peers need to reach the node on other paths than the direct one, or null if it supports none
+ * @param enforcesPolicies whether the node applies access policies to its backends
  */
 public record NodeRecord(
         int port,
@@ -33,7 +34,8 @@ public record NodeRecord(
         int discriminator,
         boolean reachesFreePorts,
         @Nullable FreePort freePort,
-        @Nullable Paths paths) {
+        @Nullable Paths paths,
+        boolean enforcesPolicies) {
     public static final String TABLE = "node";
     static final int MAX_VTEPS = 4;
     private static final int WITHOUT_PROBES = 1;
@@ -47,6 +49,7 @@ public record NodeRecord(
     private static final int SUPPORTS_PATHS = 4;
     private static final int OUTBOUND_ONLY = 8;
     private static final int RELAYS = 16;
+    private static final int ENFORCES_POLICIES = 32;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -100,10 +103,10 @@ public record NodeRecord(
         check(port, vteps);
     }
 
-    /** Creates the record of a node that supports only direct paths. */
+    /** Creates the record of a node that supports only direct paths, and no access policies. */
     public NodeRecord(
             int port, List<IpAddress> vteps, int discriminator, boolean reachesFreePorts, @Nullable FreePort freePort) {
-        this(port, vteps, discriminator, reachesFreePorts, freePort, null);
+        this(port, vteps, discriminator, reachesFreePorts, freePort, null, false);
     }
 
     /** Creates the record of a node that does not support free ports. */
@@ -128,8 +131,20 @@ public record NodeRecord(
     /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
     public NodeRecord with(Paths support) {
         return support.isOutboundOnly()
-                ? new NodeRecord(port, List.of(IpAddress.ofIpv4(0)), discriminator, reachesFreePorts, null, support)
-                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support);
+                ? new NodeRecord(
+                        port,
+                        List.of(IpAddress.ofIpv4(0)),
+                        discriminator,
+                        reachesFreePorts,
+                        null,
+                        support,
+                        enforcesPolicies)
+                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support, enforcesPolicies);
+    }
+
+    /** Returns this record with support for access policies. */
+    public NodeRecord withPolicies() {
+        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, true);
     }
 
     private static void check(int port, List<IpAddress> vteps) {
@@ -144,7 +159,8 @@ public record NodeRecord(
     public Bytes encode() {
         int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
                 | (freePort != null ? ON_FREE_PORT : 0)
-                | (paths != null ? paths.flags() : 0);
+                | (paths != null ? paths.flags() : 0)
+                | (enforcesPolicies ? ENFORCES_POLICIES : 0);
         int version = version(flags);
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
         if (version >= WITH_PROBES) {
@@ -183,8 +199,14 @@ public record NodeRecord(
         boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PROBES && in.isAtEnd();
         return in.isMalformed() || port == 0 || !hasValidLength
                 ? Optional.empty()
-                : Optional.of(
-                        new NodeRecord(port, vteps, discriminator, (flags & REACHES_FREE_PORTS) != 0, freePort, paths));
+                : Optional.of(new NodeRecord(
+                        port,
+                        vteps,
+                        discriminator,
+                        (flags & REACHES_FREE_PORTS) != 0,
+                        freePort,
+                        paths,
+                        (flags & ENFORCES_POLICIES) != 0));
     }
 
     private static @Nullable Paths paths(RecordReader in, int flags) {

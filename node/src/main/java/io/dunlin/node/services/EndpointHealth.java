@@ -26,6 +26,9 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     private boolean isHealthy = true;
 
+    /** Whether the endpoint announces services that it has not been assigned to yet, and so must not receive flows. */
+    private boolean awaitsAssignment;
+
     /** The reported readiness, which replaces the health check, or null if none has been reported. */
     private @Nullable Readiness readiness;
 
@@ -57,6 +60,10 @@ public final class EndpointHealth implements HealthChecks.Target {
         this.readiness = readiness;
     }
 
+    public void setAwaitsAssignment(boolean awaitsAssignment) {
+        this.awaitsAssignment = awaitsAssignment;
+    }
+
     /** Returns whether the workload's readiness is reported, so that the node need not check it. */
     public boolean hasReadiness() {
         return readiness != null;
@@ -70,6 +77,9 @@ public final class EndpointHealth implements HealthChecks.Target {
     public ServiceRole of(ServiceRole role) {
         if (drain != null) {
             return role.draining(drain);
+        }
+        if (awaitsAssignment) {
+            return role.state(State.HEALTHY).readiness(Readiness.STARTING);
         }
         return readiness == null
                 ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY)
