@@ -385,6 +385,8 @@
             </goals>
             <configuration>
               <version>[${java.release},)</version>
+              <!-- Without a toolchain, the format step would run the java in PATH, which may be older. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
