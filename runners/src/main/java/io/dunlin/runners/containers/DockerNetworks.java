@@ -1,6 +1,7 @@
 package io.dunlin.runners.containers;
 
 import io.dunlin.docker.Participation;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
@@ -31,6 +32,11 @@ final class DockerNetworks implements Participation {
 
     @Override
     public OverlayNetwork join(NetworkSpec network) throws IOException {
+        return join(network, NetworkOptions.DEFAULT);
+    }
+
+    @Override
+    public OverlayNetwork join(NetworkSpec network, NetworkOptions options) throws IOException {
         participation.leaveIfReplaced(network.name());
         networks.hold(network.name(), DOCKER);
         Optional<OverlayNetwork> existing = networks.network(network.name());
@@ -38,7 +44,7 @@ final class DockerNetworks implements Participation {
             return existing.get();
         }
         try {
-            var _ = networks.change(desired -> joined(desired, network));
+            var _ = networks.change(desired -> joined(desired, network, options));
         } catch (RejectedStateException e) {
             networks.release(network.name(), DOCKER);
             // Stop tracking this network as joined only for Docker. Otherwise, if a command created the network later,
@@ -50,13 +56,13 @@ final class DockerNetworks implements Participation {
                 .orElseThrow(() -> new IOException("network " + network.name() + " is being removed from this node"));
     }
 
-    private DesiredState joined(DesiredState desired, NetworkSpec network) {
+    private DesiredState joined(DesiredState desired, NetworkSpec network, NetworkOptions options) {
         if (desired.network(network.name()).isPresent()) {
             return desired;
         }
         joined.add(network.name());
         DesiredState inSwarm = participation.joinedNetwork(desired, network.name());
-        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
+        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network, options, false);
     }
 
     @Override
