@@ -51,9 +51,10 @@ class ArchitectureTest {
             Map.entry("mesh", Set.of("host")),
             Map.entry("names", Set.of()),
             Map.entry("nat", Set.of("peers", "records", "routes", "traversal", "workers")),
-            Map.entry("path", Set.of("names", "routes", "transit")),
+            Map.entry("path", Set.of("names", "policy", "routes", "transit")),
             Map.entry("peers", Set.of("platform", "records")),
             Map.entry("platform", Set.of()),
+            Map.entry("policy", Set.of("identity")),
             Map.entry("probes", Set.of("path", "peers", "records")),
             Map.entry("reconcile", Set.of("upkeep")),
             Map.entry("records", Set.of()),
@@ -62,7 +63,7 @@ class ArchitectureTest {
             Map.entry("traversal", Set.of("routes")),
             Map.entry("transit", Set.of("routes")),
             Map.entry("upkeep", Set.of()),
-            Map.entry("workers", Set.of("names", "path", "platform", "routes", "transit")));
+            Map.entry("workers", Set.of("identity", "names", "path", "platform", "policy", "routes", "transit")));
 
     /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
     private static final Set<String> ASSEMBLY = Set.of(

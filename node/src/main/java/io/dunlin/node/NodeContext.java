@@ -16,6 +16,7 @@ import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.peers.PeerVteps;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.policy.Guards;
 import io.dunlin.node.probes.PathProber;
 import io.dunlin.node.services.KnownServices;
 import io.dunlin.node.workers.DataPaths;
@@ -72,6 +73,7 @@ final class NodeContext {
 
     private final ExternalClients clients;
     private final IsolatedEndpoints isolated;
+    private final Guards guards;
     private final Identities identities = new Identities();
     private final StandIns standIns = new StandIns();
 
@@ -138,7 +140,9 @@ final class NodeContext {
         shutdown.add(ShutdownSequence.Component.NAMES, names::close);
         var flows = new FlowTable(config.maxFlows(), entropy);
         this.clients = new ExternalClients(entropy.nextLong());
-        var shared = new ServiceFlows(flows, services.table(), services.served(), clients, services.isolation());
+        this.guards = new Guards(identities::snapshot, entropy.nextLong());
+        var shared =
+                new ServiceFlows(flows, services.table(), services.served(), clients, services.isolation(), guards);
         this.prober = new PathProber(
                 config.name(),
                 dataPath,
@@ -362,6 +366,11 @@ final class NodeContext {
     /** Returns the identities of all endpoints. The caller must hold the lock, except to read a snapshot. */
     Identities identities() {
         return identities;
+    }
+
+    /** Returns the local endpoints that have access rules. The caller must hold the lock, except to read counts. */
+    Guards guards() {
+        return guards;
     }
 
     IsolatedEndpoints isolated() {

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The {@link ForwardingTable} confirms that the source is behind the sending VTEP and that the destination is
  *       local.
  *   <li>{@link Isolation} drops the packets that an isolated endpoint may not receive.
+ *   <li>{@link PolicyFilter}, in networks with access rules, refuses what the rules do not allow.
  *   <li>{@link PeerOffloads} handles checksums and segmentation that a Linux peer offloaded to an interface that
  *       performs neither.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
@@ -62,6 +63,7 @@ public final class InboundPath {
     private final VxlanDecap decap;
     private final GroCoalescer coalescer;
     private final Egress egress;
+    private final PolicyFilter policy;
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
 
@@ -120,6 +122,7 @@ public final class InboundPath {
         this.coalescer = new GroCoalescer(batch.capacity());
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
         this.arrivals = new ArrivalStage(transit, esp, egress, counters);
+        this.policy = new PolicyFilter(batch, services, egress);
     }
 
     /**
@@ -171,6 +174,7 @@ public final class InboundPath {
         if (trace != null) {
             trace.finished(batch, egress);
         }
+        policy.sendRefusals(table, nowNanos);
         return received;
     }
 
@@ -340,10 +344,11 @@ public final class InboundPath {
                 } else if (services.isolation().covers(vni)
                         && services.isolation().blocksDestination(batch, i, vni)) {
                     batch.drop(i, DropReason.ISOLATED);
-                } else if (fits(i, local, network, nowNanos)) {
-                    if (isFromClient) {
+                } else if (policy.admits(i, source, local, vni, table, trace, nowNanos)
+                        && fits(i, local, network, nowNanos)) {
+                    if (isFromClient || policy.wasAudited()) {
                         // Disable the fast path: every packet of an external client must be tracked, because it may
-                        // close the flow.
+                        // close the flow, and every audited packet must be counted.
                         run.end();
                     } else {
                         run.begin(batch, i);

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       replies from backends.
  *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
  *       it has one.
+ *   <li>{@link PolicyFilter}, in networks with access rules, tracks flows and refuses what the rules do not allow.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU, which {@link PeerMtus} computes for remote VTEPs.
  *   <li>{@link EchoAnswer} and {@link GatewayDns} respond to pings and DNS queries for the gateway address; other
  *       packets to that address are rejected.
@@ -69,6 +70,7 @@ public final class OutboundPath {
     private final EspContexts esp;
     private final ServiceStage services;
     private final Egress egress;
+    private final PolicyFilter policy;
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
@@ -81,6 +83,9 @@ public final class OutboundPath {
 
     /** Whether the current batch belongs to a network with isolated endpoints. */
     private boolean hasIsolation;
+
+    /** Whether the current batch belongs to a network in which a local endpoint has access rules. */
+    private boolean hasRules;
 
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
@@ -137,6 +142,7 @@ public final class OutboundPath {
         this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
         this.names = names;
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
+        this.policy = new PolicyFilter(batch, services, egress);
     }
 
     /**
@@ -161,6 +167,7 @@ public final class OutboundPath {
         ForwardingTable.Network network = table.network(vni);
         hasServices = services.hasServices(vni);
         hasIsolation = services.isolation().covers(vni);
+        hasRules = policy.covers(vni);
         boolean isPrefetched = hasServices && network != null && received > 1 && services.isLarge();
         if (isPrefetched) {
             prefetch(vni);
@@ -186,6 +193,7 @@ public final class OutboundPath {
         if (trace != null) {
             trace.finished(batch, egress);
         }
+        policy.sendRefusals(table, nowNanos);
         return received;
     }
 
@@ -327,6 +335,9 @@ public final class OutboundPath {
             batch.drop(i, DropReason.ISOLATED);
             return;
         }
+        if (hasRules) {
+            policy.read(i);
+        }
         if (hasServices && !balance(i, own, vni, trace, nowNanos)) {
             return;
         }
@@ -359,11 +370,16 @@ public final class OutboundPath {
                     batch.drop(i, DropReason.SPOOFED_SOURCE);
                 } else if (hasIsolation && services.isolation().blocksDestination(batch, i, vni)) {
                     batch.drop(i, DropReason.ISOLATED);
-                } else if (fits(i, own, network, nowNanos)) {
+                } else if ((!hasRules || policy.passes(i, own, local, vni, table, trace, nowNanos))
+                        && fits(i, own, network, nowNanos)) {
                     egress.toDevice(i, local);
                 }
             }
-            case Route.Remote remote -> forwardToRemote(i, own, remote, network, nowNanos);
+            case Route.Remote remote -> {
+                if (!hasRules || policy.passes(i, own, remote, vni, table, trace, nowNanos)) {
+                    forwardToRemote(i, own, remote, network, nowNanos);
+                }
+            }
         }
     }
 

@@ -108,6 +108,11 @@ public final class PacketTrace {
                         });
     }
 
+    /** Records what an endpoint's access rules say about the packet. */
+    void checked(int index, String explanation) {
+        notes[index].append(" | ").append(explanation);
+    }
+
     /** Writes one trace line for each packet of a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {

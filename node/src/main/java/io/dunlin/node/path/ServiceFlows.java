@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.policy.Guards;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -13,16 +14,23 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param networks the networks for which the table is consulted
  * @param clients the clients outside the overlay
  * @param isolation the filter for isolated endpoints
+ * @param guards the endpoints that have access rules
  */
 public record ServiceFlows(
         FlowTable flows,
         AtomicReference<ServiceTable> table,
         ServedNetworks networks,
         ExternalClients clients,
-        Isolation isolation) {
-    /** Creates load-balancing state in which no external clients or isolated endpoints are registered. */
+        Isolation isolation,
+        Guards guards) {
+    /** Creates load-balancing state in which no external clients, isolated endpoints or rules are registered. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
-        this(flows, table, networks, new ExternalClients(0), new Isolation());
+        this(flows, table, networks, new ExternalClients(0), new Isolation(), Guards.none());
+    }
+
+    /** Returns the same state with other guards. */
+    public ServiceFlows with(Guards other) {
+        return new ServiceFlows(flows, table, networks, clients, isolation, other);
     }
 
     /** Returns an instance with an empty flow table and service table, for a data path that has no services. */

@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.Balancer;
 import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.node.policy.PolicyStage;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 
@@ -14,10 +15,12 @@ public final class ServiceStage {
     private final Balancer balancer;
     private final ClientStage clients;
     private final Isolation isolation;
+    private final PolicyStage policy;
 
     public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
         this.networks = shared.networks();
         this.isolation = shared.isolation();
+        this.policy = new PolicyStage(shared.guards(), counters);
         this.clients = new ClientStage(shared.clients(), shared.table());
         this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
     }
@@ -32,6 +35,11 @@ public final class ServiceStage {
 
     Isolation isolation() {
         return isolation;
+    }
+
+    /** Returns the worker's stage for access rules. */
+    public PolicyStage policy() {
+        return policy;
     }
 
     /**

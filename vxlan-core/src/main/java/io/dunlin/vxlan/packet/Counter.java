@@ -37,7 +37,9 @@ public enum Counter {
     LINK_SENT_PACKETS("datagrams sent over TCP links"),
     LINK_RECEIVED_PACKETS("datagrams received over TCP links"),
     CONTROL_FRAMES_SENT("control frames sent to find and test paths through NAT"),
-    CONTROL_FRAMES_RECEIVED("control frames received to find and test paths through NAT");
+    CONTROL_FRAMES_RECEIVED("control frames received to find and test paths through NAT"),
+    POLICY_AUDITED("packets that access rules in audit mode would have denied"),
+    POLICY_FLOWS_EVICTED("flows opened by an endpoint with access rules that were evicted because its table was full");
 
     private final String description;
 

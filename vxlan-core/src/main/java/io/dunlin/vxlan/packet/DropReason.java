@@ -102,7 +102,10 @@ public enum DropReason {
     RELAY_WRONG_SOURCE("packet to relay did not come from the address or link of the ticket's owner"),
     RELAY_NO_ROUTE("the relay has no path to the destination, or the packet has passed too many relays"),
     RELAY_PAIR_LIMIT("the relay already serves its maximum number of node pairs"),
-    RELAY_RATE_LIMIT("the relay's rate limit is exceeded");
+    RELAY_RATE_LIMIT("the relay's rate limit is exceeded"),
+
+    // ---- access rules
+    DENIED("no access rule of the endpoint allows the packet");
 
     private final String description;
 
