@@ -49,9 +49,10 @@ class ArchitectureTest {
             Map.entry("local", Set.of()),
             Map.entry("managers", Set.of("addresses", "peers", "records")),
             Map.entry("mesh", Set.of("host")),
+            Map.entry("multicast", Set.of("peers", "records")),
             Map.entry("names", Set.of()),
             Map.entry("nat", Set.of("peers", "records", "routes", "traversal", "workers")),
-            Map.entry("path", Set.of("names", "policy", "routes", "transit")),
+            Map.entry("path", Set.of("multicast", "names", "policy", "routes", "transit")),
             Map.entry("peers", Set.of("platform", "records")),
             Map.entry("platform", Set.of()),
             Map.entry("policy", Set.of("identity")),
@@ -63,7 +64,9 @@ class ArchitectureTest {
             Map.entry("traversal", Set.of("routes")),
             Map.entry("transit", Set.of("routes")),
             Map.entry("upkeep", Set.of()),
-            Map.entry("workers", Set.of("identity", "names", "path", "platform", "policy", "routes", "transit")));
+            Map.entry(
+                    "workers",
+                    Set.of("identity", "multicast", "names", "path", "platform", "policy", "routes", "transit")));
 
     /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
     private static final Set<String> ASSEMBLY = Set.of(
@@ -74,6 +77,7 @@ class ArchitectureTest {
             "EndpointRoutes",
             "IsolatedEndpoints",
             "LocalBackends",
+            "MulticastGroups",
             "NodeKeyAdapter",
             "NetworkEgress",
             "NetworkPolicies",
@@ -82,6 +86,7 @@ class ArchitectureTest {
             "NetworkUpkeep",
             "NodeCluster",
             "NodeContext",
+            "NodeMulticast",
             "NodeNetworks",
             "NodeProblems",
             "NetworkPeers",

@@ -30,6 +30,7 @@ public final class Endpoint implements AutoCloseable {
     private final EndpointOptions options;
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
+    private final MulticastGroups groups;
 
     /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
     private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
@@ -51,7 +52,8 @@ public final class Endpoint implements AutoCloseable {
             EndpointSpec spec,
             EndpointOptions options,
             PacketDevice device,
-            EndpointRecord record) {
+            EndpointRecord record,
+            boolean hasMulticastRoutes) {
         this.options = options;
         this.record = record;
         this.network = network;
@@ -61,13 +63,25 @@ public final class Endpoint implements AutoCloseable {
                 network.node().platform(),
                 spec,
                 () -> network.services().backends().onHealthChanged(this));
-        this.routes = spec.routes().isEmpty() || device instanceof MemoryDevice
+        this.groups = network.node().multicast().groupsOf(network, spec, device);
+        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes || device instanceof MemoryDevice
                 ? Optional.empty()
-                : Optional.of(RouteMonitor.start(
-                        spec.name(), () -> network.node().platform().restoreRoutes(spec)));
+                : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
         if (spec.isForSockets() && device instanceof MemoryDevice memory) {
             this.sockets = network.sockets().open(network, spec, options, memory);
         }
+    }
+
+    private void restoreRoutes(boolean hasMulticastRoutes) throws IOException {
+        network.node().platform().restoreRoutes(spec);
+        if (hasMulticastRoutes) {
+            network.node().platform().addMulticastRoutes(spec, network.vni().value());
+        }
+    }
+
+    /** Returns the multicast groups that the endpoint is a member of. */
+    public MulticastGroups groups() {
+        return groups;
     }
 
     /** Returns the specification, including the allocated addresses. */

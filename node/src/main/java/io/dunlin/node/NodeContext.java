@@ -74,6 +74,7 @@ final class NodeContext {
     private final ExternalClients clients;
     private final IsolatedEndpoints isolated;
     private final Guards guards;
+    private final NodeMulticast multicast;
     private final Identities identities = new Identities();
     private final StandIns standIns = new StandIns();
 
@@ -162,6 +163,8 @@ final class NodeContext {
         shutdown.add(ShutdownSequence.Component.WORKERS, dataPaths::close);
         var vteps = new PeerVteps(dataPath, reachedAt, config.port(), dataPaths.port(), refusals);
         this.peers = new GossipedPeers(config.name(), vteps, refusals, services);
+        this.multicast = new NodeMulticast(this, config.name(), refusals);
+        shutdown.add(ShutdownSequence.Component.GROUPS, multicast::stop);
         this.devices = new Devices(platform, dataPaths.all(), config.offloads());
         this.gateway = new NodeGateway(gatewayRules, this::isFreePortInUse, platform::ping, nanoClock, entropy);
         shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
@@ -371,6 +374,10 @@ final class NodeContext {
     /** Returns the local endpoints that have access rules. The caller must hold the lock, except to read counts. */
     Guards guards() {
         return guards;
+    }
+
+    NodeMulticast multicast() {
+        return multicast;
     }
 
     IsolatedEndpoints isolated() {

@@ -100,6 +100,7 @@ final class NodeNetworks {
                                 new Caller(endpoint, host, spec, services, labels, addresses));
         node.names().opened(network.vni(), network.plan().gateways());
         node.gateway().opened(network.vni(), network.spec().subnets());
+        node.multicast().opened(network);
         node.route(network.plan()::writeRoutes);
         node.services().opened(network.vni(), network.zone(), network.addresses());
         network.policies().learn();

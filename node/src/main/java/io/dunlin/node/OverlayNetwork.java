@@ -291,14 +291,15 @@ public final class OverlayNetwork implements AutoCloseable {
         // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
         PacketDevice device = node.devices().open(spec, endpoint, options, mtu);
         try {
-            return attachWith(endpoint, options, device);
-        } catch (RuntimeException e) {
+            return attachWith(endpoint, options, device, node.multicast().addRoutes(this, endpoint, options));
+        } catch (IOException | RuntimeException e) {
             node.devices().release(device);
             throw e;
         }
     }
 
-    private Endpoint attachWith(EndpointSpec endpoint, EndpointOptions options, PacketDevice device) {
+    private Endpoint attachWith(
+            EndpointSpec endpoint, EndpointOptions options, PacketDevice device, boolean hasMulticastRoutes) {
         return node.change(() -> {
             requireFree(endpoint.name(), endpoint.addresses());
             var record = new EndpointRecord(
@@ -309,7 +310,7 @@ public final class OverlayNetwork implements AutoCloseable {
                     List.of(),
                     options.reservation().orElse(""),
                     options.labels());
-            var attached = new Endpoint(this, endpoint, options, device, record);
+            var attached = new Endpoint(this, endpoint, options, device, record, hasMulticastRoutes);
             endpoints.put(endpoint.name(), attached);
             assign(
                     endpoint.name(),
@@ -322,6 +323,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().attached(vni, spec, endpoint, options.isAnsweredAnywhere(), plan.gatewaysOf(endpoint));
             node.isolated().attached(this, attached);
             services.backends().attached(attached); // adds the expected services to the record, and guards the endpoint
+            node.multicast().attached(attached);
             ClusterMember member = node.member();
             if (member != null) {
                 member.announce(endpoint.name(), attached.record());
@@ -391,6 +393,7 @@ public final class OverlayNetwork implements AutoCloseable {
         MacAddress mac = remote.mac();
         var route = mac == null ? new Route.Remote(vtep) : new Route.Remote(vtep, mac.bits());
         assign(remote.name(), remote.addresses(), _ -> route);
+        node.multicast().countRemote(this, remote, 1);
         node.services().attached("", remote.name(), recordOf(remote));
         return known;
     }
@@ -486,6 +489,7 @@ public final class OverlayNetwork implements AutoCloseable {
             if (member != null) {
                 member.withdraw(vni, name);
             }
+            node.multicast().detached(endpoint);
             node.names().detached(vni, spec, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
             node.services()
@@ -521,6 +525,7 @@ public final class OverlayNetwork implements AutoCloseable {
     void removeRemote(RemoteEndpoint remote) {
         node.change(() -> {
             if (remotes.remove(remote.spec().name(), remote)) {
+                node.multicast().countRemote(this, remote.spec(), -1);
                 node.services().detached("", remote.spec().name(), recordOf(remote.spec()));
                 release(remote.spec().addresses());
                 node.addresses().detach(spec.name(), remote.spec().name());
@@ -668,6 +673,7 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             node.names().closed(vni);
             node.gateway().closed(vni);
+            node.multicast().directory().close(vni);
             node.services().closed(vni);
             node.identities().closed(vni);
             node.publishRoutes(); // publish pending route changes before the network is removed

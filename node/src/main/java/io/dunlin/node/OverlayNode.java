@@ -11,6 +11,7 @@ import io.dunlin.node.mesh.MeshWarmUp;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.RowConsumer;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.records.GroupRecord;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.services.HealthChecks;
@@ -173,6 +174,7 @@ public final class OverlayNode implements AutoCloseable {
                     this::outdatedMembers,
                     System::currentTimeMillis));
             report.include(cluster.traversal()::problems);
+            report.include(context.multicast()::problems);
             cluster.start(this::learn);
         } catch (IOException | RuntimeException e) {
             shutdown.run();
@@ -524,6 +526,7 @@ public final class OverlayNode implements AutoCloseable {
                 networks.all().forEach(network -> network.policies().learn());
                 batch.forEach(this::learn);
                 cluster.traversal().publishPeers();
+                context.multicast().directory().publish(context.peers()::vtepOf);
                 networks.adoptOlderServices();
                 context.peers().logMembershipChanges();
             }
@@ -544,6 +547,9 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     private RowConsumer consumerOf(String table) {
+        if (table.equals(GroupRecord.TABLE)) {
+            return context.multicast().directory();
+        }
         return table.equals(ServiceRecord.TABLE) ? context.services() : context.peers();
     }
 

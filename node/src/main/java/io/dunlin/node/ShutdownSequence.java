@@ -22,6 +22,8 @@ final class ShutdownSequence {
         ADDRESSES,
         /** Health checks, whose results are announced through gossip. */
         HEALTH,
+        /** The multicast snooper, which announces groups through gossip and sends queries through the workers. */
+        GROUPS,
         GOSSIP,
         /** The filter that validates gossip announcements against the managers' address allocations. */
         ALLOCATION_CHECK,

@@ -42,24 +42,44 @@ public final class IpCheck {
 
     /** Validates a packet that starts with its IP header, and drops it if it is invalid. */
     public static void check(PacketBatch batch, int index) {
-        DropReason validate = validate(batch, index);
+        DropReason validate = validate(batch, index, false);
         if (validate != null) {
             batch.drop(index, validate);
         }
     }
 
-    private static @Nullable DropReason validate(PacketBatch batch, int i) {
+    /**
+     * Validates a packet like {@link #check}, but also accepts a multicast or broadcast destination. The source of such
+     * a packet may be the unspecified address, from which hosts send IGMP and MLD reports.
+     */
+    public static void checkMulticast(PacketBatch batch, int index) {
+        DropReason validate = validate(batch, index, true);
+        if (validate != null) {
+            batch.drop(index, validate);
+        }
+    }
+
+    /** Returns whether a valid packet is addressed to a multicast group or to 255.255.255.255. */
+    public static boolean isToGroup(PacketBatch batch, int index) {
+        Memory memory = batch.memory();
+        int ip = batch.start(index);
+        return IpHeader.version(memory, ip) == 4
+                ? isMulticastIpv4(Ipv4Header.destination(memory, ip))
+                : isMulticastIpv6(Ipv6Header.destinationHigh(memory, ip));
+    }
+
+    private static @Nullable DropReason validate(PacketBatch batch, int i, boolean acceptsGroups) {
         if (batch.length(i) == 0) {
             return DropReason.IP_TRUNCATED;
         }
         return switch (IpHeader.version(batch.memory(), batch.start(i))) {
-            case 4 -> validateIpv4(batch, i);
-            case 6 -> validateIpv6(batch, i);
+            case 4 -> validateIpv4(batch, i, acceptsGroups);
+            case 6 -> validateIpv6(batch, i, acceptsGroups);
             default -> DropReason.IP_VERSION;
         };
     }
 
-    private static @Nullable DropReason validateIpv4(PacketBatch batch, int i) {
+    private static @Nullable DropReason validateIpv4(PacketBatch batch, int i, boolean acceptsGroups) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         if (!Ipv4Header.checkLength(batch.length(i))) {
@@ -82,9 +102,13 @@ public final class IpCheck {
         int source = Ipv4Header.source(memory, ip);
         int destination = Ipv4Header.destination(memory, ip);
         if (isMulticastIpv4(destination)) {
-            return DropReason.MULTICAST;
-        }
-        if (!isUnicastIpv4(source) || !isUnicastIpv4(destination)) {
+            if (!acceptsGroups) {
+                return DropReason.MULTICAST;
+            }
+            if (source != 0 && !isUnicastIpv4(source)) {
+                return DropReason.MARTIAN;
+            }
+        } else if (!isUnicastIpv4(source) || !isUnicastIpv4(destination)) {
             return DropReason.MARTIAN;
         }
         if (Ipv4Header.ttl(memory, ip) == 0) {
@@ -105,7 +129,7 @@ public final class IpCheck {
         return validateTransport(batch, i, from, to, protocol, ip + header, payload, offset, more);
     }
 
-    private static @Nullable DropReason validateIpv6(PacketBatch batch, int i) {
+    private static @Nullable DropReason validateIpv6(PacketBatch batch, int i, boolean acceptsGroups) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         if (!Ipv6Header.checkLength(batch.length(i))) {
@@ -120,9 +144,13 @@ public final class IpCheck {
         long destinationHigh = Ipv6Header.destinationHigh(memory, ip);
         long destinationLow = Ipv6Header.destinationLow(memory, ip);
         if (isMulticastIpv6(destinationHigh)) {
-            return DropReason.MULTICAST;
-        }
-        if (!isUnicastIpv6(sourceHigh, sourceLow) || !isUnicastIpv6(destinationHigh, destinationLow)) {
+            if (!acceptsGroups) {
+                return DropReason.MULTICAST;
+            }
+            if ((sourceHigh | sourceLow) != 0 && !isUnicastIpv6(sourceHigh, sourceLow)) {
+                return DropReason.MARTIAN;
+            }
+        } else if (!isUnicastIpv6(sourceHigh, sourceLow) || !isUnicastIpv6(destinationHigh, destinationLow)) {
             return DropReason.MARTIAN;
         }
         if (Ipv6Header.hopLimit(memory, ip) == 0) {

@@ -31,6 +31,7 @@ final class Egress {
 
     private final int worker;
     private final UdpBatchSocket underlay;
+    private final Transit transit;
     private final EspOutbound esp;
     private final PathEgress paths;
     private final Counters counters;
@@ -53,11 +54,17 @@ final class Egress {
     Egress(int worker, UdpBatchSocket underlay, Transit transit, EspOutbound esp, Counters counters, int capacity) {
         this.worker = worker;
         this.underlay = underlay;
+        this.transit = transit;
         this.esp = esp;
         this.paths = new PathEgress(transit, esp, capacity);
         this.counters = counters;
         this.destination = new Route.Local[capacity];
         this.disposition = new byte[capacity];
+    }
+
+    /** Returns a stage that sends another batch of the same worker. */
+    Egress sibling(int capacity) {
+        return new Egress(worker, underlay, transit, esp, counters, capacity);
     }
 
     /** Empties the batch, and forgets any packets that a failure kept from being flushed. */

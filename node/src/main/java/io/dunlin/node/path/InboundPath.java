@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
  *   <li>{@link GroCoalescer} coalesces consecutive segments into one GRO packet.
  *   <li>{@link ServiceStage}, in networks with services, rewrites the source of a backend's reply to the virtual IP.
+ *   <li>{@link MulticastStage} copies multicast and broadcast packets, in networks with that option.
  *   <li>{@link Egress} writes the packet to the endpoint's device.
  * </ol>
  *
@@ -66,6 +67,9 @@ public final class InboundPath {
     private final PolicyFilter policy;
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
+
+    /** Null until the node has a multicast network. */
+    private @Nullable MulticastStage multicast;
 
     private final HeaderRun run = new HeaderRun();
     private Route.@Nullable Local runDestination;
@@ -149,6 +153,11 @@ public final class InboundPath {
         return run(links.receive(batch), Origin.LINK, table, trace, nowNanos);
     }
 
+    /** Adds the multicast stage. Must be called between two batches. */
+    public void enableMulticast(MulticastStage stage) {
+        multicast = stage;
+    }
+
     private int run(int received, Origin origin, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (received == 0) {
             return 0;
@@ -170,6 +179,9 @@ public final class InboundPath {
         coalescer.finish(batch);
         counters.add(Counter.SEGMENTS_JOINED, coalescer.joinedSegments());
         balance(table, trace, nowNanos);
+        if (multicast != null) {
+            multicast.inbound(batch, egress, decap, table, trace, nowNanos);
+        }
         egress.flush(batch);
         if (trace != null) {
             trace.finished(batch, egress);

@@ -83,6 +83,11 @@ public final class Isolation {
         return false;
     }
 
+    /** Returns whether the address belongs to an isolated endpoint on this node. */
+    boolean contains(int vni, long high, long low) {
+        return isolated.get(vni, high, low) != null;
+    }
+
     /** Returns whether a packet's source is isolated from its destination. Call this before load balancing. */
     boolean blocksSource(PacketBatch batch, int index, int vni, ForwardingTable table) {
         Memory memory = batch.memory();

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       available.
  *   <li>{@link PathEgress} takes the packets for peers that are not reached directly. It has them encrypted in any
  *       network, and sends them through a punched hole, a relay or a link.
+ *   <li>{@link MulticastStage} copies multicast and broadcast packets, in networks with that option.
  *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
  *       node's own reply.
  *   <li>{@link StandInSocket} replaces the stand-in address of a node on a free port with its address and port.
@@ -77,6 +78,9 @@ public final class OutboundPath {
     private final PeerMtus peerMtus;
     private final Ipv6Fragments fragments = new Ipv6Fragments();
     private final @Nullable GatewayDns names;
+
+    /** Null until the node has a multicast network. */
+    private @Nullable MulticastStage multicast;
 
     /** Whether the current batch belongs to a network with services. */
     private boolean hasServices;
@@ -189,12 +193,21 @@ public final class OutboundPath {
                 forward(i, device, network, table, trace, nowNanos);
             }
         }
+        if (multicast != null) {
+            multicast.outbound(batch, egress, device, table, trace, nowNanos);
+        }
         flush();
         if (trace != null) {
             trace.finished(batch, egress);
         }
         policy.sendRefusals(table, nowNanos);
         return received;
+    }
+
+    /** Adds the multicast stage, and returns it for the worker's inbound path. Must be called between two batches. */
+    public MulticastStage enableMulticast(MulticastStage.Shared shared) {
+        multicast = new MulticastStage(shared, services, egress, peerMtus, counters);
+        return multicast;
     }
 
     private void check(int i) {

@@ -74,6 +74,11 @@ final class PeerMtus {
         return ipv6Mtu > mtu && IpHeader.version(batch.memory(), batch.start(index)) == 6 ? ipv6Mtu : mtu;
     }
 
+    /** Reports that the underlay has rejected a packet to a VTEP as too big. */
+    void rejected(long vtepHigh, long vtepLow) {
+        mtus.rejected(vtepHigh, vtepLow);
+    }
+
     private int directMtu(IpAddress vtep, ForwardingTable.Network network) {
         int path = mtus.mtuTo(vtep.high(), vtep.low());
         if (path == PathMtus.UNLIMITED) {

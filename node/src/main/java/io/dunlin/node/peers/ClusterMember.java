@@ -16,6 +16,7 @@ import io.dunlin.gossip.TableWatcher;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.GroupRecord;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.PolicyRecord;
@@ -129,6 +130,7 @@ public final class ClusterMember implements AutoCloseable {
         var member = new ClusterMember(starter.start(withTables, listener), learn);
         member.announce(self);
         member.watch(member.nodes);
+        member.watch(member.table(GroupRecord.TABLE));
         member.watch(member.endpoints);
         member.watch(member.services);
         member.watch(member.table(PolicyRecord.TABLE));
@@ -241,6 +243,16 @@ public final class ClusterMember implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdraw(Vni vni, String name) {
         endpoints.remove(RowKey.of(vni, name));
+    }
+
+    /** Announces that this node has members of a multicast group, or withdraws that announcement. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
+    public void announce(GroupRecord group, boolean hasMembers) {
+        if (hasMembers) {
+            put(table(GroupRecord.TABLE), group.key(), group.encode());
+        } else {
+            table(GroupRecord.TABLE).remove(group.key());
+        }
     }
 
     /** Announces a service. */

@@ -31,6 +31,9 @@ final class LinuxPlatform implements Platform {
     /** The ping timeout in seconds. Typical ping clients wait between one and a few seconds for a reply. */
     private static final int PING_SECONDS = 5;
 
+    private static final List<Cidr> MULTICAST_ROUTES =
+            List.of(Cidr.parse("224.0.0.0/4"), Cidr.parse("255.255.255.255/32"));
+
     @Override
     public Poller openPoller() throws IOException {
         return EpollPoller.open();
@@ -99,6 +102,11 @@ final class LinuxPlatform implements Platform {
     @Override
     public void restoreRoutes(EndpointSpec endpoint) throws IOException {
         new InterfaceRoutes(namespace(endpoint.place()), endpoint.device(), endpoint.routes()).restore();
+    }
+
+    @Override
+    public void addMulticastRoutes(EndpointSpec endpoint, int metric) throws IOException {
+        new InterfaceRoutes(namespace(endpoint.place()), endpoint.device(), MULTICAST_ROUTES).restore(metric);
     }
 
     @Override

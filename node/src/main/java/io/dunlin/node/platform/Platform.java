@@ -89,6 +89,14 @@ public interface Platform {
     default void restoreRoutes(EndpointSpec endpoint) throws IOException {}
 
     /**
+     * Routes IPv4 multicast and limited broadcast through an endpoint's device, unless these routes exist. Without a
+     * route, a socket that names no interface cannot send or join. The kernel adds the IPv6 route itself.
+     *
+     * @param metric decides among the multicast networks of one namespace; the lowest wins
+     */
+    default void addMulticastRoutes(EndpointSpec endpoint, int metric) throws IOException {}
+
+    /**
      * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
      * the rules cannot be added, client connections fall back to source NAT with the ingress endpoint's address.
      * {@link #openDevice} does this for an endpoint that specifies a service.

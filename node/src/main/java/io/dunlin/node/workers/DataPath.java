@@ -3,11 +3,13 @@ package io.dunlin.node.workers;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.multicast.GroupMember;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.EspContexts;
 import io.dunlin.node.path.IcmpErrorLimit;
 import io.dunlin.node.path.InboundPath;
+import io.dunlin.node.path.MulticastStage;
 import io.dunlin.node.path.OutboundPath;
 import io.dunlin.node.path.PacketTrace;
 import io.dunlin.node.path.ProbeStage;
@@ -32,6 +34,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -92,6 +95,9 @@ public final class DataPath implements AutoCloseable {
     private final Counters counters = new Counters();
     private final Transit transit;
     private final LinkInbox linkInbox = new LinkInbox(counters);
+
+    /** Null until the node has a multicast network. Confined to the worker's thread. */
+    private @Nullable MulticastStage multicast;
 
     /** The active packet trace, or null. Confined to the worker's thread. */
     private @Nullable PacketTrace trace;
@@ -194,6 +200,20 @@ public final class DataPath implements AutoCloseable {
 
     private void postDnsResponse(GatewayDns.DeferredResponse answer) {
         worker.post(() -> outbound.sendDnsResponse(answer, table.getAcquire()));
+    }
+
+    /** Starts forwarding multicast and broadcast. */
+    public void enableMulticast(MulticastStage.Shared shared) throws IOException {
+        worker.call(() -> {
+            multicast = outbound.enableMulticast(shared);
+            inbound.enableMulticast(multicast);
+            return true;
+        });
+    }
+
+    /** Delivers an IGMP or MLD query to an endpoint. Does not block. */
+    public void deliver(GroupMember member, byte[] query) {
+        worker.post(() -> Objects.requireNonNull(multicast).deliver(member, query));
     }
 
     /** Sends data-path probes to other nodes. Does not block. */

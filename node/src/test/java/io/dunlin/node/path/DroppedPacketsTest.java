@@ -194,7 +194,9 @@ class DroppedPacketsTest {
         tested.add(DropReason.CONGESTED); // TunnelEcnTest
         tested.add(DropReason.OUTSIDE_REFUSED); // GatewayNamespaceTest
         tested.add(DropReason.ISOLATED); // IsolationTest
+        tested.add(DropReason.DENIED); // the tests of the access rules
         tested.addAll(EnumSet.range(DropReason.NO_PATH, DropReason.RELAY_RATE_LIMIT)); // DroppedPathFramesTest
+        tested.addAll(EnumSet.range(DropReason.NO_GROUP_MEMBERS, DropReason.GROUP_MANAGEMENT)); // MulticastStageTest
         // only the operating system can cause these
         tested.addAll(List.of(
                 DropReason.DEVICE_DOWN,

@@ -39,7 +39,9 @@ public enum Counter {
     CONTROL_FRAMES_SENT("control frames sent to find and test paths through NAT"),
     CONTROL_FRAMES_RECEIVED("control frames received to find and test paths through NAT"),
     POLICY_AUDITED("packets that access rules in audit mode would have denied"),
-    POLICY_FLOWS_EVICTED("flows opened by an endpoint with access rules that were evicted because its table was full");
+    POLICY_FLOWS_EVICTED("flows opened by an endpoint with access rules that were evicted because its table was full"),
+    MULTICAST_COPIES("copies made of multicast and broadcast packets, for local endpoints and for other nodes"),
+    GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints");
 
     private final String description;
 

@@ -19,7 +19,7 @@ public enum DropReason {
     VLAN_TAGGED("inner frame carries a VLAN tag (RFC 7348 section 6.1)"),
     ETHERTYPE("inner frame is neither IPv4, IPv6 nor ARP"),
     WRONG_MAC("inner destination MAC address does not match the endpoint"),
-    MULTICAST("multicast and broadcast are not supported"),
+    MULTICAST("multicast or broadcast in a network without the multicast option"),
 
     // ---- ARP and neighbour discovery
     ARP_MALFORMED("ARP message is truncated, or is not for IPv4 over Ethernet"),
@@ -105,7 +105,12 @@ public enum DropReason {
     RELAY_RATE_LIMIT("the relay's rate limit is exceeded"),
 
     // ---- access rules
-    DENIED("no access rule of the endpoint allows the packet");
+    DENIED("no access rule of the endpoint allows the packet"),
+
+    // ---- multicast
+    NO_GROUP_MEMBERS("no other endpoint is known to be a member of the multicast group"),
+    MULTICAST_RATE_LIMIT("the sender exceeds its limit for multicast copies or for membership reports"),
+    GROUP_MANAGEMENT("IGMP or MLD message that is not a valid membership report of a local endpoint");
 
     private final String description;
 

@@ -21,20 +21,28 @@ public record InterfaceRoutes(NetworkNamespace namespace, String device, List<Ci
      * @throws IOException if the namespace or interface does not exist, or the kernel rejects a route
      */
     public void restore() throws IOException {
+        restore(0);
+    }
+
+    /**
+     * Like {@link #restore()}, but gives the routes a metric, so that several interfaces can have routes to the same
+     * destination.
+     */
+    public void restore(int metric) throws IOException {
         namespace.call(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 var link = Link.named(netlink, device);
                 for (Cidr route : routes) {
-                    restore(link, route);
+                    restore(link, route, metric);
                 }
             }
             return true;
         });
     }
 
-    private static void restore(Link link, Cidr route) throws LinuxException {
+    private static void restore(Link link, Cidr route, int metric) throws LinuxException {
         try {
-            link.addRoute(route.base(), route.prefix(), null);
+            link.addRoute(route.base(), route.prefix(), null, metric);
         } catch (LinuxException e) {
             if (e.errno() != Errno.EEXIST && e.errno() != Errno.ENETDOWN) {
                 throw e;

@@ -34,6 +34,7 @@ final class Link {
     private static final int RTA_DST = 1;
     private static final int RTA_OIF = 4;
     private static final int RTA_GATEWAY = 5;
+    private static final int RTA_PRIORITY = 6;
     private static final int RT_TABLE_MAIN = 254;
     private static final int RTPROT_STATIC = 4;
     private static final int RT_SCOPE_UNIVERSE = 0;
@@ -193,6 +194,16 @@ final class Link {
      * @param gateway the next hop, in a subnet of this interface, or null if the destination is on-link
      */
     void addRoute(IpAddress destination, int prefixLength, @Nullable IpAddress gateway) throws LinuxException {
+        addRoute(destination, prefixLength, gateway, 0);
+    }
+
+    /**
+     * Adds a route with a metric. Among the routes to one destination, the kernel uses the one with the lowest metric.
+     *
+     * @param metric the metric, or 0 for the kernel's default
+     */
+    void addRoute(IpAddress destination, int prefixLength, @Nullable IpAddress gateway, int metric)
+            throws LinuxException {
         int scope = gateway == null && destination.isIpv4() ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
         var request = socket.request()
                 .begin(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL)
@@ -201,6 +212,9 @@ final class Link {
                 .attribute(RTA_OIF, index);
         if (gateway != null) {
             request.attribute(RTA_GATEWAY, gateway);
+        }
+        if (metric != 0) {
+            request.attribute(RTA_PRIORITY, metric);
         }
         var via = gateway == null ? "" : " via " + gateway;
         socket.exchange("add route", destination + "/" + prefixLength + via + " dev " + name);
