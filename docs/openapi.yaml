@@ -55,6 +55,32 @@ paths:
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /capture:
+    post:
+      summary: "Streams the packets of a network's local endpoints as pcapng, until the client closes or half-closes the connection"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                network: {type: string, description: Optional if the node has only one network}
+                endpoints: {type: array, items: {type: string}, description: "Default: all local endpoints"}
+                snapLength: {type: integer, minimum: 1, maximum: 65535, default: 65535}
+                count: {type: integer, minimum: 1, description: The number of packets after which the capture ends}
+      responses:
+        '200':
+          description: One line of JSON for each part of the file, and a last line with the totals
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  data: {type: string, contentEncoding: base64}
+                  end: {type: boolean}
+                  packets: {type: integer}
+                  dropped: {type: integer}
+        default: {$ref: '#/components/responses/Refused'}
   /ping:
     post:
       summary: "Probes once the path to each node that a name resolves to"

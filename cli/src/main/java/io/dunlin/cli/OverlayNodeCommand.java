@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             AgentCommand.class,
             StatsCommand.class,
             TraceCommand.class,
+            CaptureCommand.class,
             PingCommand.class,
             NetcheckCommand.class,
             KeysCommand.class,

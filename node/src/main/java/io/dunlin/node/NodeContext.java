@@ -4,6 +4,7 @@ import io.dunlin.lb.FlowTable;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.capture.Captures;
 import io.dunlin.node.gateway.NodeGateway;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.identity.Identities;
@@ -165,7 +166,8 @@ final class NodeContext {
         this.peers = new GossipedPeers(config.name(), vteps, refusals, services);
         this.multicast = new NodeMulticast(this, config.name(), refusals);
         shutdown.add(ShutdownSequence.Component.GROUPS, multicast::stop);
-        this.devices = new Devices(platform, dataPaths.all(), config.offloads());
+        this.devices = new Devices(
+                platform, dataPaths.all(), config.offloads(), new Captures(dataPaths.all(), nanoClock, wallClock));
         this.gateway = new NodeGateway(gatewayRules, this::isFreePortInUse, platform::ping, nanoClock, entropy);
         shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
     }

@@ -162,6 +162,21 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts capturing the packets that this node's endpoints in this network send and receive. The caller must close
+     * the capture.
+     *
+     * @throws IllegalArgumentException if a selected endpoint is not attached on this node
+     * @throws IllegalStateException if the node already has four open captures, or the network is closed
+     */
+    public PacketCapture capture(CaptureOptions options) {
+        synchronized (node.lock()) {
+            requireOpen();
+            String origin = "network \"" + spec.name() + "\" on node \"" + node.name() + "\"";
+            return new PacketCapture(node.devices().captures().start(vni.value(), origin, options));
+        }
+    }
+
     /** Returns the statically configured endpoints behind other VTEPs. */
     public List<RemoteEndpoint> remotes() {
         synchronized (node.lock()) {
@@ -671,6 +686,7 @@ public final class OverlayNetwork implements AutoCloseable {
                     failure = e;
                 }
             }
+            node.devices().captures().closed(vni.value());
             node.names().closed(vni);
             node.gateway().closed(vni);
             node.multicast().directory().close(vni);

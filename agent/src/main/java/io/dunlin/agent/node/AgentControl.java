@@ -49,7 +49,15 @@ record AgentControl(
         implements SwarmHost.Node {
     /** The requests that are allowed besides queries. Any other one is refused, including those that are added later. */
     private static final Set<String> HARMLESS = Set.of(
-            "trace", "forward", "rotate", "reclaim", "drain", "create-service", "update-service", "remove-service");
+            "trace",
+            "capture",
+            "forward",
+            "rotate",
+            "reclaim",
+            "drain",
+            "create-service",
+            "update-service",
+            "remove-service");
 
     /** Opens the control socket. The application does not depend on it, so a failure is only a warning. */
     Optional<ControlSocket> open(NodePlan plan) {

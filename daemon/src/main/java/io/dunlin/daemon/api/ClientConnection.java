@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * The server side of one control socket connection. Reads the request and writes the replies; each read and write is
- * subject to the server's timeout.
+ * subject to the server's timeout, unless stated otherwise.
  */
 final class ClientConnection implements Response.Client, AutoCloseable {
     private final LocalServer server;
@@ -111,6 +111,11 @@ final class ClientConnection implements Response.Client, AutoCloseable {
         write(HttpStatus.OK, framing.line(value));
     }
 
+    @Override
+    public void sendWithoutTimeout(Object value) throws IOException {
+        lines.write(withHead(HttpStatus.OK, framing.line(value)));
+    }
+
     /**
      * Sends an error message as one line of JSON. The HTTP status is ignored if the response headers have already been
      * sent.
@@ -122,12 +127,17 @@ final class ClientConnection implements Response.Client, AutoCloseable {
     }
 
     private void write(HttpStatus status, String line) throws IOException {
-        String text = isHeadSent ? line : framing.head(status) + line;
-        isHeadSent = true;
+        String text = withHead(status, line);
         server.withTimeout(channel, () -> {
             lines.write(text);
             return true;
         });
+    }
+
+    private String withHead(HttpStatus status, String line) {
+        String text = isHeadSent ? line : framing.head(status) + line;
+        isHeadSent = true;
+        return text;
     }
 
     @Override

@@ -21,6 +21,11 @@ public interface Response {
         /** Sends a value as one line of JSON. */
         void send(Object value) throws IOException;
 
+        /** Sends a value like {@link #send}, but waits for a slow client for as long as it stays connected. */
+        default void sendWithoutTimeout(Object value) throws IOException {
+            send(value);
+        }
+
         /** Blocks until the client closes its end of the connection. */
         void awaitDisconnect();
 

@@ -2,6 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
 import io.dunlin.daemon.api.request.ConfigRequests.CreateConfig;
 import io.dunlin.daemon.api.request.ConfigRequests.ListConfigs;
 import io.dunlin.daemon.api.request.ConfigRequests.RemoveConfig;
@@ -164,6 +165,7 @@ public final class Routes {
                 Route.of(ListEndpoints.class, endpoints::list),
                 Route.of(AttachEndpoint.class, endpoints::attach),
                 Route.of(DetachEndpoint.class, endpoints::detach),
+                Route.streaming(CapturePackets.class, new CaptureHandler(localNetworks)::capture),
                 Route.streaming(ForwardPort.class, forwarding::forward),
                 Route.of(ListServices.class, _ -> services.list()),
                 Route.of(InspectService.class, services::inspect),

@@ -24,6 +24,7 @@ import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.request.CaptureRequests;
 import io.dunlin.daemon.api.request.ConfigRequests;
 import io.dunlin.daemon.api.request.EndpointRequests;
 import io.dunlin.daemon.api.request.LogRequests;
@@ -110,6 +111,7 @@ class OpenApiTest extends NodeUnderControl {
                         EndpointRequests.class,
                         ServiceRequests.class,
                         LogRequests.class,
+                        CaptureRequests.class,
                         SecretRequests.class,
                         ConfigRequests.class,
                         MemberRequests.class,

@@ -1,5 +1,6 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.capture.Tap;
 import io.dunlin.node.routes.PeerPath;
 import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
@@ -12,6 +13,8 @@ import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,8 @@ final class Egress {
     private final Route.@Nullable Local[] destination;
 
     private boolean hadTooBig;
+    private @Nullable Tap tap;
+    private final List<Egress> siblings = new ArrayList<>();
 
     /**
      * What to do with each packet of the batch. Packets that are queued for later or consumed by the node are neither
@@ -64,13 +69,21 @@ final class Egress {
 
     /** Returns a stage that sends another batch of the same worker. */
     Egress sibling(int capacity) {
-        return new Egress(worker, underlay, transit, esp, counters, capacity);
+        var sibling = new Egress(worker, underlay, transit, esp, counters, capacity);
+        sibling.setTap(tap);
+        siblings.add(sibling);
+        return sibling;
     }
 
     /** Empties the batch, and forgets any packets that a failure kept from being flushed. */
     void clear(PacketBatch batch) {
         batch.clear();
         paths.clear();
+    }
+
+    void setTap(@Nullable Tap tap) {
+        this.tap = tap;
+        siblings.forEach(sibling -> sibling.setTap(tap));
     }
 
     void toDevice(int index, Route.Local endpoint) {
@@ -159,6 +172,9 @@ final class Egress {
                 underlay.send(batch, from, to);
             } else {
                 PacketDevice device = endpoint.device().queue(worker);
+                if (tap != null) {
+                    tap.toDevice(device, batch, from, to);
+                }
                 adapt(batch, from, to, device);
                 device.send(batch, from, to);
             }

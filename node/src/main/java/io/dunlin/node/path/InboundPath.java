@@ -1,5 +1,6 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.capture.Tap;
 import io.dunlin.node.transit.LinkInbox;
 import io.dunlin.node.transit.Origin;
 import io.dunlin.node.transit.Transit;
@@ -156,6 +157,11 @@ public final class InboundPath {
     /** Adds the multicast stage. Must be called between two batches. */
     public void enableMulticast(MulticastStage stage) {
         multicast = stage;
+    }
+
+    /** Starts capturing packets, or stops if the tap is null. Must be called between two batches. */
+    public void setTap(@Nullable Tap tap) {
+        egress.setTap(tap);
     }
 
     private int run(int received, Origin origin, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {

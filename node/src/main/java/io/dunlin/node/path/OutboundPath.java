@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.dns.NameStreams;
+import io.dunlin.node.capture.Tap;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.EchoAnswer;
@@ -81,6 +82,9 @@ public final class OutboundPath {
 
     /** Null until the node has a multicast network. */
     private @Nullable MulticastStage multicast;
+
+    /** The packet capture, or null while there is none. */
+    private @Nullable Tap tap;
 
     /** Whether the current batch belongs to a network with services. */
     private boolean hasServices;
@@ -165,6 +169,9 @@ public final class OutboundPath {
         }
         counters.add(Counter.DEVICE_RECEIVED_PACKETS, received);
         counters.add(Counter.DEVICE_RECEIVED_BYTES, batch.bytes());
+        if (tap != null) {
+            tap.fromDevice(device, batch);
+        }
         if (trace != null) {
             trace.received(batch, device.name());
         }
@@ -270,6 +277,12 @@ public final class OutboundPath {
             }
         }
         flush();
+    }
+
+    /** Starts capturing packets, or stops if the tap is null. Must be called between two batches. */
+    public void setTap(@Nullable Tap tap) {
+        this.tap = tap;
+        egress.setTap(tap);
     }
 
     private void flush() {

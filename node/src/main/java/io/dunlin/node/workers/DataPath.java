@@ -3,6 +3,8 @@ package io.dunlin.node.workers;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.capture.Captures;
+import io.dunlin.node.capture.Tap;
 import io.dunlin.node.multicast.GroupMember;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.names.NodeDns;
@@ -32,6 +34,7 @@ import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods may be called from any thread, but not concurrently.
  */
-public final class DataPath implements AutoCloseable {
+public final class DataPath implements Captures.Worker, AutoCloseable {
     /**
      * The number of receive buffers per packet batch. A larger value amortizes system calls better, and a smaller value
      * reduces latency.
@@ -316,6 +319,19 @@ public final class DataPath implements AutoCloseable {
             trace = lines == null ? null : new PacketTrace(lines, BATCH);
             return true;
         });
+    }
+
+    @Override
+    public void tap(@Nullable Tap tap) {
+        try {
+            worker.call(() -> {
+                outbound.setTap(tap);
+                inbound.setTap(tap);
+                return true;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // The task performs no I/O.
+        }
     }
 
     /** Clears the trace once it is complete. Runs on the worker's thread. */

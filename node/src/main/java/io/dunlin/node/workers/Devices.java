@@ -3,6 +3,7 @@ package io.dunlin.node.workers;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.capture.Captures;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -17,11 +18,18 @@ public final class Devices {
     private final Platform platform;
     private final List<DataPath> dataPaths;
     private final boolean offloads;
+    private final Captures captures;
 
-    public Devices(Platform platform, List<DataPath> dataPaths, boolean offloads) {
+    public Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures) {
         this.platform = platform;
         this.dataPaths = dataPaths;
         this.offloads = offloads;
+        this.captures = captures;
+    }
+
+    /** Returns the packet captures at these devices. */
+    public Captures captures() {
+        return captures;
     }
 
     /**
@@ -58,6 +66,7 @@ public final class Devices {
     public void serve(PacketDevice device, String endpoint, int vni) throws IOException {
         var registered = new ArrayList<DataPath>();
         try {
+            captures.attached(device, endpoint, vni);
             for (DataPath path : pathsOf(device)) {
                 path.register(device, endpoint, vni);
                 registered.add(path);
@@ -66,6 +75,7 @@ public final class Devices {
             for (DataPath path : registered) {
                 path.unregister(device);
             }
+            captures.detached(device);
             throw e;
         }
     }
@@ -76,6 +86,7 @@ public final class Devices {
             for (DataPath path : dataPaths) {
                 path.unregister(device); // This also waits for any packet batch that is still using the old routes.
             }
+            captures.detached(device);
         } finally {
             device.close();
         }

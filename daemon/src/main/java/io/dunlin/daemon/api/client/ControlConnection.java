@@ -23,9 +23,11 @@ final class ControlConnection implements AutoCloseable {
     /** The maximum size of a reply in bytes, large enough for the status of a node with many networks. */
     private static final int MAX_REPLY_BYTES = 8 << 20;
 
+    private final SocketChannel channel;
     private final LineChannel lines;
 
     private ControlConnection(SocketChannel channel) {
+        this.channel = channel;
         this.lines = new LineChannel(channel, MAX_REPLY_BYTES);
     }
 
@@ -64,6 +66,11 @@ final class ControlConnection implements AutoCloseable {
 
     void write(String request) throws IOException {
         lines.write(request);
+    }
+
+    /** Half-closes the connection, which asks the node to end a stream. The remaining replies can still be read. */
+    void shutdownOutput() throws IOException {
+        channel.shutdownOutput();
     }
 
     /**

@@ -1,0 +1,61 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.Response;
+import io.dunlin.daemon.api.reply.CaptureReply;
+import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.plane.LocalNetworks;
+import io.dunlin.node.CaptureOptions;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.PacketCapture;
+import java.io.IOException;
+
+/** Streams a packet capture to a client of the control API. */
+record CaptureHandler(LocalNetworks networks) {
+    /** More than a read of the capture returns, so that each message ends with a whole pcapng block. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    Response capture(CapturePackets request) {
+        CaptureOptions options = options(request);
+        String name = networks.resolve(request.network());
+        OverlayNetwork network = networks.reconciler()
+                .network(name)
+                .orElseThrow(() -> new BadInput("the node is not attached to network \"" + OneLine.of(name)
+                        + "\": capture on a node that has one of its endpoints"));
+        PacketCapture capture = network.capture(options);
+        return client -> send(capture, client);
+    }
+
+    private static CaptureOptions options(CapturePackets request) {
+        CaptureOptions options = CaptureOptions.DEFAULT;
+        for (String endpoint : request.endpoints()) {
+            options = options.endpoint(endpoint);
+        }
+        Integer snapLength = request.snapLength();
+        options = snapLength == null ? options : options.snapLength(snapLength);
+        Long count = request.count();
+        return count == null ? options : options.maxPackets(count);
+    }
+
+    private static void send(PacketCapture capture, Response.Client client) throws IOException {
+        // A client that only half-closes the connection still receives the buffered packets and the totals.
+        Thread watcher = Thread.ofVirtual().start(() -> {
+            client.awaitDisconnect();
+            capture.stop();
+        });
+        try {
+            // The capture is closed before the totals are sent, so that the client can start another one at once.
+            try (capture) {
+                byte[] buffer = new byte[BUFFER_BYTES];
+                for (int length = capture.read(buffer); length >= 0; length = capture.read(buffer)) {
+                    // A client may pause for any time, as a pager does. Meanwhile, the capture drops packets.
+                    client.sendWithoutTimeout(CaptureReply.ofData(buffer, length));
+                }
+            }
+            client.sendWithoutTimeout(CaptureReply.ofTotals(capture.packets(), capture.dropped()));
+        } finally {
+            watcher.interrupt();
+        }
+    }
+}
