@@ -5,7 +5,6 @@ import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,13 +26,19 @@ final class EndpointGuards {
         Map<String, AccessPolicy> before = applied.get(endpoint);
         boolean isRunning = before != null;
         if (!byService.equals(isRunning ? before : Map.of())) {
-            var _ = List.of(vni, isRunning ? clientPorts(endpoint) : Set.of());
+            node.guards()
+                    .put(
+                            vni,
+                            endpoint.spec().addresses(),
+                            byService,
+                            () -> isRunning ? clientPorts(endpoint) : Set.of());
         }
         applied.put(endpoint, byService);
     }
 
     void remove(Endpoint endpoint) {
         applied.remove(endpoint);
+        node.guards().remove(vni, endpoint.spec().addresses());
     }
 
     private Set<Integer> clientPorts(Endpoint endpoint) {

@@ -134,14 +134,14 @@ public final class NetworkPolicies {
     /** Returns the number of packets to this node's backends of a service that its policy has denied. */
     public long denied(String service) {
         synchronized (node.lock()) {
-            return 0; // denied
+            return node.guards().denied(network.vni(), service);
         }
     }
 
     /** Returns the number of packets to this node's backends of a service that its policy in audit mode would deny. */
     public long audited(String service) {
         synchronized (node.lock()) {
-            return 0; // audited
+            return node.guards().audited(network.vni(), service);
         }
     }
 

@@ -19,6 +19,7 @@ final class SocketsLab implements AutoCloseable {
     private final Hosts hosts = new Hosts(1500);
     private final Endpoint app;
     private final Endpoint workload;
+    private final OverlayNetwork workloadNetwork;
 
     SocketsLab(boolean isEncrypted) throws IOException {
         try {
@@ -28,6 +29,7 @@ final class SocketsLab implements AutoCloseable {
             OverlayNode one = start("h1", 1);
             OverlayNode two = start("h2", 2);
             OverlayNetwork there = two.network(isEncrypted ? spec.encrypted() : spec);
+            workloadNetwork = there;
             workload = hosts.attach(there, "w2", "10.0.0.3", "fd00::3");
             app = one.network(isEncrypted ? spec.encrypted() : spec)
                     .attach(EndpointSpec.named("app")
@@ -69,6 +71,10 @@ final class SocketsLab implements AutoCloseable {
 
     Endpoint workload() {
         return workload;
+    }
+
+    OverlayNetwork workloadNetwork() {
+        return workloadNetwork;
     }
 
     @Override

@@ -33,10 +33,8 @@ public final class ClientPorts {
     private static final int DIGITS_PER_WORD = 8;
 
     // States, from the kernel's tcp_states.h.
+    private static final int TIME_WAIT = 6;
     private static final int LISTEN = 10;
-
-    /** ESTABLISHED, SYN_SENT, FIN_WAIT1, FIN_WAIT2 and CLOSE_WAIT: the states in which data may still flow. */
-    private static final Set<Integer> OPEN = Set.of(1, 2, 4, 5, 8);
 
     private ClientPorts() {}
 
@@ -75,7 +73,7 @@ public final class ClientPorts {
             int state = Integer.parseInt(socket.group(3), HEX);
             if (state == LISTEN) {
                 listening.add(port);
-            } else if (OPEN.contains(state) && addresses.contains(address(socket, order))) {
+            } else if (state != TIME_WAIT && addresses.contains(address(socket, order))) {
                 connected.add(port);
             }
         }
