@@ -2,6 +2,7 @@ package io.dunlin.nio;
 
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
@@ -24,15 +25,20 @@ public final class EndpointPair implements AutoCloseable {
             HostAccess.except(address -> IPV4.contains(IpAddress.of(address)) || IPV6.contains(IpAddress.of(address)));
 
     private final OverlayNode node;
+    private final OverlayNetwork network;
     private final Endpoint first;
     private final Endpoint second;
 
     /** Starts the node on a loopback address that no other test class uses. */
     public EndpointPair(String dataPath) throws IOException {
+        this(dataPath, NetworkOptions.DEFAULT);
+    }
+
+    public EndpointPair(String dataPath, NetworkOptions options) throws IOException {
         node = OverlayNode.start(
                 NodeConfig.named("host1").dataPath(dataPath).underlayMtu(1500).socket(NodeConfig.SocketKind.PORTABLE));
-        OverlayNetwork network =
-                node.network(NetworkSpec.named("backend").subnet("10.0.0.0/24").subnet("fd00::/64"));
+        network =
+                node.network(NetworkSpec.named("backend").subnet("10.0.0.0/24").subnet("fd00::/64"), options);
         first = network.attach(EndpointSpec.named("first")
                 .address("10.0.0.2")
                 .address("fd00::2")
@@ -41,6 +47,10 @@ public final class EndpointPair implements AutoCloseable {
                 .address("10.0.0.3")
                 .address("fd00::3")
                 .sockets());
+    }
+
+    public OverlayNetwork network() {
+        return network;
     }
 
     public Endpoint first() {

@@ -35,6 +35,25 @@ final class NodeSockets {
                 new EndpointRoutes(network, options));
     }
 
+    SocketHost open(
+            OverlayNetwork network,
+            EndpointSpec spec,
+            EndpointOptions options,
+            MemoryDevice device,
+            MulticastGroups groups) {
+        var names = new EndpointNames(network, spec.name());
+        var routes = new EndpointRoutes(network, options);
+        return network.options().hasMulticast()
+                ? hosts.open(
+                        spec.name(),
+                        device,
+                        spec.addresses(),
+                        names,
+                        routes,
+                        new EndpointMulticast(network.spec(), groups))
+                : hosts.open(spec.name(), device, spec.addresses(), names, routes);
+    }
+
     /**
      * Waits up to the drain timeout for the endpoints' closed connections to deliver their pending data. Open sockets
      * are not affected.
