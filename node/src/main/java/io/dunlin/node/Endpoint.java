@@ -68,7 +68,7 @@ public final class Endpoint implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
         if (spec.isForSockets() && device instanceof MemoryDevice memory) {
-            this.sockets = network.sockets().open(network, spec, options, memory);
+            this.sockets = network.sockets().open(network, spec, options, memory, groups);
         }
     }
 
@@ -190,7 +190,7 @@ public final class Endpoint implements AutoCloseable {
      */
     public synchronized SocketHost socketHost() {
         if (sockets == null) {
-            sockets = network.sockets().open(network, spec, options, memoryDevice());
+            sockets = network.sockets().open(network, spec, options, memoryDevice(), groups);
         }
         isSocketStackInUse = true;
         return sockets;

@@ -86,7 +86,7 @@ class MulticastTest {
     }
 
     /** Waits until a node would send the group's packets to a number of other nodes. */
-    private static void awaitVteps(OverlayNetwork network, String group, int count) {
+    static void awaitVteps(OverlayNetwork network, String group, int count) {
         IpAddress address = IpAddress.parse(group);
         await(() -> {
             Receivers receivers = network.node()
