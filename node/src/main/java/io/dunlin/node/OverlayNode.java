@@ -195,7 +195,7 @@ public final class OverlayNode implements AutoCloseable {
         if (loop == null) {
             return false;
         }
-        try (var warmUp = new WarmUp(loop, context.dataPaths().paths())) {
+        try (var warmUp = new WarmUp(loop, context.dataPaths().paths(), context.guards())) {
             AeadEngine engine;
             synchronized (context.lock()) {
                 engine = networks.encryption().engineInUse();

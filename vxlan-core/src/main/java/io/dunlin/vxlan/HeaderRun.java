@@ -18,10 +18,12 @@ import io.dunlin.vxlan.wire.VxlanHeader;
  * (PathBenchmark).
  *
  * <p>Fields that vary between packets are still validated: lengths, the IPv4 header checksum and the TCP data offset. A
- * SYN never takes the fast path, because {@link MssClamp} must inspect it.
+ * SYN never takes the fast path, because {@link MssClamp} must inspect it. Nor does a FIN or RST, because
+ * connection tracking must see it.
  */
 public final class HeaderRun {
     private static final int IP_OFFSET = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
+    private static final int CONTROL_FLAGS = TcpHeader.FLAG_SYN | TcpHeader.FLAG_FIN | TcpHeader.FLAG_RST;
 
     private int first = PacketBatch.NO_PACKET;
     private int firstIp;
@@ -132,7 +134,7 @@ public final class HeaderRun {
     }
 
     private static boolean isTcp(Memory memory, int tcp, int bytes) {
-        if (!TcpHeader.checkLength(bytes) || (TcpHeader.flags(memory, tcp) & TcpHeader.FLAG_SYN) != 0) {
+        if (!TcpHeader.checkLength(bytes) || (TcpHeader.flags(memory, tcp) & CONTROL_FLAGS) != 0) {
             return false;
         }
         int header = TcpHeader.headerLength(memory, tcp);

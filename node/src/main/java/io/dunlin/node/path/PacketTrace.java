@@ -16,6 +16,9 @@ public final class PacketTrace {
     private final Lines lines;
     private final StringBuilder[] notes;
 
+    /** Whether each packet was copied for a group. Only its copies are sent, so it has no outcome of its own. */
+    private final boolean[] isCopied;
+
     /**
      * Creates the trace of one worker.
      *
@@ -25,6 +28,7 @@ public final class PacketTrace {
     public PacketTrace(Lines lines, int capacity) {
         this.lines = lines;
         this.notes = new StringBuilder[capacity];
+        this.isCopied = new boolean[capacity];
     }
 
     /** The output of a trace, shared by all workers: one numbered line per packet, up to a limit. Thread-safe. */
@@ -71,6 +75,7 @@ public final class PacketTrace {
                 note.append(", ").append(PacketText.ofPacket(batch, i));
             }
             notes[i] = note;
+            isCopied[i] = false;
         }
     }
 
@@ -79,6 +84,7 @@ public final class PacketTrace {
      */
     void released(PacketBatch batch, int index) {
         notes[index] = new StringBuilder("previously held, ").append(PacketText.ofPacket(batch, index));
+        isCopied[index] = false;
     }
 
     /** Records the contents of a packet that has been decrypted. */
@@ -113,10 +119,16 @@ public final class PacketTrace {
         notes[index].append(" | ").append(explanation);
     }
 
+    /** Records that a multicast or broadcast packet is copied for its receivers. */
+    void copied(int index, int endpoints, int vteps) {
+        notes[index].append(" | copied for " + endpoints + " local endpoint(s) and " + vteps + " VTEP(s)");
+        isCopied[index] = true;
+    }
+
     /** Writes one trace line for each packet of a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {
-            lines.write(notes[i].append(" | ").append(outcome(batch, i, egress)));
+            lines.write(isCopied[i] ? notes[i] : notes[i].append(" | ").append(outcome(batch, i, egress)));
         }
     }
 

@@ -15,6 +15,7 @@ import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.StandInSocket;
 import io.dunlin.node.path.StandIns;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.policy.Guards;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.routes.PathTable;
 import io.dunlin.node.transit.Transit;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * host.
  *
  * <p>If the node has paths that are not direct, the traffic also takes {@linkplain WarmUpPaths such paths}. On other
- * nodes it does not, so that the JIT compiler leaves those stages out of the compiled code.
+ * nodes it does not, so that the JIT compiler leaves those stages out of the compiled code. The same holds for
+ * {@linkplain WarmUpRules access rules}.
  *
  * <p>Confined to the thread that creates it.
  */
@@ -103,19 +105,22 @@ public final class WarmUp implements AutoCloseable {
     private final BooleanSupplier isCompiling;
     private final UdpBatchSocket untranslated;
     private final PathTable nodePaths;
+    private final Guards nodeGuards;
     private final Counters counters = new Counters();
 
     /** Creates a warm-up for a node that reaches every peer directly. */
     public WarmUp(Platform.Loop loop) {
-        this(loop, new PathTable(0));
+        this(loop, new PathTable(0), Guards.none());
     }
 
     /**
      * Creates a warm-up that takes ownership of the given loopback socket and devices.
      *
      * @param nodePaths the node's paths, which are only read
+     * @param nodeGuards the node's access rules, which are only read
      */
-    public WarmUp(Platform.Loop loop, PathTable nodePaths) {
+    public WarmUp(Platform.Loop loop, PathTable nodePaths, Guards nodeGuards) {
+        this.nodeGuards = nodeGuards;
         this.nodePaths = nodePaths;
         this.untranslated = loop.socket();
         // Wrap the socket as a worker does, so that the compiled code sees the same types.
@@ -179,6 +184,9 @@ public final class WarmUp implements AutoCloseable {
                     idleChecks = isCompiling.getAsBoolean() ? 0 : idleChecks + 1;
                 }
                 if (round % REOPEN_ROUNDS == 0) {
+                    if (!nodeGuards.isEmpty()) {
+                        services.enforceRules();
+                    }
                     services.open(outboundBatch, round);
                     outbound.sendProbes(
                             vtep(), List.of(new ProbeStage.Probe(vtep(), DISCRIMINATOR, DISCRIMINATOR, round)));

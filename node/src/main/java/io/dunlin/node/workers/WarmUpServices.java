@@ -8,6 +8,7 @@ import io.dunlin.node.path.IcmpErrorLimit;
 import io.dunlin.node.path.ServedNetworks;
 import io.dunlin.node.path.ServiceFlows;
 import io.dunlin.node.path.ServiceStage;
+import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -40,6 +41,8 @@ final class WarmUpServices {
 
     private static final int TTL = 64;
 
+    private final WarmUpRules rulesHere = new WarmUpRules();
+    private final WarmUpRules rulesThere = new WarmUpRules();
     private final ServiceStage here;
     private final ServiceStage there;
     private final int[] vnis;
@@ -50,12 +53,13 @@ final class WarmUpServices {
      * @param vnis the VNIs of the networks in which to create the services
      */
     WarmUpServices(Counters counters, IcmpErrorLimit limit, int... vnis) {
-        this.here = stage(WarmUpTraffic.THERE, counters, limit, vnis);
-        this.there = stage(WarmUpTraffic.HERE, counters, limit, vnis);
+        this.here = stage(WarmUpTraffic.THERE, rulesHere, counters, limit, vnis);
+        this.there = stage(WarmUpTraffic.HERE, rulesThere, counters, limit, vnis);
         this.vnis = vnis;
     }
 
-    private static ServiceStage stage(List<IpAddress> backend, Counters counters, IcmpErrorLimit limit, int... vnis) {
+    private static ServiceStage stage(
+            List<IpAddress> backend, WarmUpRules rules, Counters counters, IcmpErrorLimit limit, int... vnis) {
         var networks = new ServedNetworks();
         ServiceTable table = ServiceTable.empty("warm-up");
         for (int vni : vnis) {
@@ -69,7 +73,14 @@ final class WarmUpServices {
             table = table.with(edit -> edit.putService(whole));
         }
         var flows = new FlowTable(FlowTable.LEAST_FLOWS, () -> 0);
-        return new ServiceStage(new ServiceFlows(flows, new AtomicReference<>(table), networks), counters, limit);
+        var shared = new ServiceFlows(flows, new AtomicReference<>(table), networks).with(rules.guards());
+        return new ServiceStage(shared, counters, limit);
+    }
+
+    /** Gives access rules to the endpoints in the networks with services. Idempotent. */
+    void enforceRules() {
+        rulesHere.enforce(WarmUpTraffic.HERE, WarmUpTraffic.THERE, vnis);
+        rulesThere.enforce(WarmUpTraffic.THERE, WarmUpTraffic.HERE, vnis);
     }
 
     /** Returns the load-balancing stage of the simulated sending host. */
@@ -99,6 +110,13 @@ final class WarmUpServices {
                     int to = WarmUpTraffic.DESTINATION_PORT + flow;
                     open(batch, here, vni, east, from, vip, to, west, nowNanos);
                     open(batch, there, vni, west, to, vip, from, east, nowNanos);
+                }
+                if (there.policy().covers(vni)) {
+                    // The receiver opens one of the connections, so that the traffic on it passes as replies.
+                    int port = WarmUpTraffic.DESTINATION_PORT + 1;
+                    there.policy()
+                            .read(batch, tcp(batch, west, port, east, WarmUpTraffic.SOURCE_PORT, TcpHeader.FLAG_SYN));
+                    there.policy().checkSender(vni, ForwardingTable.empty(), nowNanos);
                 }
             }
         }

@@ -9,9 +9,11 @@ import io.dunlin.lb.dns.upstream.Exchange;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.node.identity.IdentityTable;
 import io.dunlin.node.names.DnsInterception;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.names.WorkloadNetworks;
+import io.dunlin.node.policy.Guards;
 import io.dunlin.node.routes.PathTable;
 import io.dunlin.node.transit.Transit;
 import io.dunlin.testkit.Frames;
@@ -44,10 +46,13 @@ final class PathFixture implements AutoCloseable {
     final PacketBatch outboundBatch;
     final PacketBatch inboundBatch;
     final EspContexts esp = new EspContexts();
+    IdentityTable identities = IdentityTable.EMPTY;
+    final Guards guards = new Guards(() -> identities, 1);
     final ServiceFlows services = new ServiceFlows(
-            new FlowTable(FlowTable.DEFAULT_MAX_FLOWS, new Random(1)),
-            new AtomicReference<>(ServiceTable.empty("bench")),
-            new ServedNetworks());
+                    new FlowTable(FlowTable.DEFAULT_MAX_FLOWS, new Random(1)),
+                    new AtomicReference<>(ServiceTable.empty("bench")),
+                    new ServedNetworks())
+            .with(guards);
     final ServiceStage stage;
     final Counters counters = new Counters();
     final Transit transit;

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.path.Associations;
 import io.dunlin.node.path.IcmpErrorLimit;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.policy.Guards;
 import io.dunlin.node.routes.PathTable;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Segmenter;
@@ -23,8 +25,11 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,10 +93,25 @@ class WarmUpTest {
         paths.setOutboundOnly(isOutboundOnly);
         var rounds = new AtomicInteger();
         var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
-        try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), paths)) {
+        try (var warmUp =
+                new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), paths, Guards.none())) {
             warmUp.run(() -> rounds.incrementAndGet() > 500, Associations.fastest());
             assertThat(warmUp.counters().get(Counter.RELAYED_PACKETS) > 0).isEqualTo(isOutboundOnly);
             // A few packets miss their service flow on any path.
+            assertThat(warmUp.counters().drops().keySet()).isSubsetOf(DropReason.SERVICE_NO_FLOW);
+        }
+    }
+
+    @Test
+    void itsOwnRulesAllowAllItsTraffic() throws IOException {
+        Guards guards = Guards.none();
+        guards.put(
+                new Vni(7), List.of(IpAddress.parse("10.0.0.2")), Map.of("db", AccessPolicy.allowFrom("api")), Set::of);
+        var rounds = new AtomicInteger();
+        var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
+        var loop = requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true));
+        try (var warmUp = new WarmUp(loop, new PathTable(0), guards)) {
+            warmUp.run(() -> rounds.incrementAndGet() > 500, Associations.fastest());
             assertThat(warmUp.counters().drops().keySet()).isSubsetOf(DropReason.SERVICE_NO_FLOW);
         }
     }
