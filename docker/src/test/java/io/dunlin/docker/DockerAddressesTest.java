@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
@@ -56,6 +57,11 @@ class DockerAddressesTest {
         @Override
         public OverlayNetwork join(NetworkSpec network) throws IOException {
             return real.join(network);
+        }
+
+        @Override
+        public OverlayNetwork join(NetworkSpec network, NetworkOptions options) throws IOException {
+            return real.join(network, options);
         }
 
         @Override
@@ -244,6 +250,23 @@ class DockerAddressesTest {
         state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0, false, false));
 
         assertThatThrownBy(() -> networks.overlay("i1")).hasMessageContaining("not internal");
+    }
+
+    @Test
+    void theOptionMulticastCreatesAMulticastOverlayAndIsStored() throws IOException {
+        var network = new DockerNetwork("c1", "10.8.0.0/29", "cast", false, false, false, 0, false, true);
+        state.put(network);
+
+        assertThat(networks.overlay("c1").options().hasMulticast()).isTrue();
+        assertThat(DockerNetwork.of(network.toJson())).isEqualTo(network);
+    }
+
+    @Test
+    void theOptionMulticastIsRefusedForAnOverlayWithoutIt() {
+        node.network(NetworkSpec.named("plain").subnet("10.8.0.0/29"));
+        state.put(new DockerNetwork("c1", "0.0.0.9", "plain", false, false, false, 0, false, true));
+
+        assertThatThrownBy(() -> networks.overlay("c1")).hasMessageContaining("has no multicast");
     }
 
     @Test

@@ -126,7 +126,9 @@ public final class MemorySwarm implements AutoCloseable {
         GossipConfig settings =
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);
-        OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
+        var link = new SwarmManagers(part, host);
+        OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, link, platform);
+        link.enforceRulesOn(node, _ -> {});
         Closeable membership = () -> {
             gossip.close();
             part.crash();

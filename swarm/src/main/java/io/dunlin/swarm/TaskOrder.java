@@ -10,7 +10,11 @@ public interface TaskOrder {
     /** Returns the task's unique ID, which does not change when the task is restarted. */
     String id();
 
-    /** Returns the task's human-readable name, such as {@code web.1.k3a9x2}. It is also a valid endpoint name. */
+    /**
+     * Returns the task's human-readable name, such as {@code web.1.k3a9x2}. Give the task's endpoints this name: they
+     * then belong to the service from their first packet, with its access rules and its identity as a caller. An
+     * endpoint with another name gets both only after {@link TaskRunner#start} has returned.
+     */
     String name();
 
     String service();

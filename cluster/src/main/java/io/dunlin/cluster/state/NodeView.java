@@ -89,6 +89,8 @@ public record NodeView(
             int attempts,
             int failures,
             List<String> networks) {
+        private static final int MAX_NAME_LENGTH = 63;
+
         public Task {
             networks = List.copyOf(networks);
         }
@@ -96,6 +98,12 @@ public record NodeView(
         /** Creates a task as it appears in a view that is not extended. */
         public Task(String id, String service, int slot, String run, boolean isWanted, boolean isComplete) {
             this(id, service, slot, run, isWanted, isComplete, false, 0, 0, List.of());
+        }
+
+        /** Returns the human-readable name of the task, given that of its service. Its endpoints have this name too. */
+        public String name(String serviceName) {
+            String suffix = (slot == 0 ? "." : "." + slot + ".") + TaskEntry.shortId(id);
+            return serviceName.substring(0, Math.min(serviceName.length(), MAX_NAME_LENGTH - suffix.length())) + suffix;
         }
 
         static Task of(TaskEntry task, boolean isExtended) {

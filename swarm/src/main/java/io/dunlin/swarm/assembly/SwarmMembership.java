@@ -225,11 +225,14 @@ public final class SwarmMembership implements Closeable {
         if (complete.keys().ringFile() == null && !settings.isTemporary()) {
             complete = complete.keys(complete.keys().ringFile(SwarmSettings.usableRing(directory, settings.log())));
         }
-        return OverlayNode.start(
+        var managers = new SwarmManagers(membership, host);
+        OverlayNode node = OverlayNode.start(
                 complete,
                 options.gateway(options.gateway().closePort(settings.listen().port()))
                         .ports(portPolicy(config, options.ports(), advertise)),
-                new SwarmManagers(membership, host));
+                managers);
+        managers.enforceRulesOn(node, settings.log());
+        return node;
     }
 
     /** Adapts the requested port policy to the node's role and address. */

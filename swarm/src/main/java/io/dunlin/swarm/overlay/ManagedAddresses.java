@@ -53,6 +53,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final ClusterMember membership;
     private final boolean isUnderlayIpv4;
     private final BooleanSupplier knowsCluster;
+    private final Consumer<String> beforeAttach;
     private final AddressRequestQueue requests;
     private final HeldAddresses held = new HeldAddresses(this::claim);
     private final Consumer<Assignments> listener = this::onAssignments;
@@ -65,11 +66,21 @@ final class ManagedAddresses implements AddressAuthority {
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
-    /** @param knowsCluster returns whether peer discovery is considered complete on this node */
-    ManagedAddresses(ClusterMember membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
+    /**
+     * @param knowsCluster returns whether peer discovery is considered complete on this node
+     * @param beforeAttach receives the name of a network once it is in the node's view, just before an endpoint gets its
+     *     addresses there
+     */
+    ManagedAddresses(
+            ClusterMember membership,
+            Host host,
+            IpAddress dataPath,
+            BooleanSupplier knowsCluster,
+            Consumer<String> beforeAttach) {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
+        this.beforeAttach = beforeAttach;
         this.requests = new AddressRequestQueue(membership.node(), membership, host, held::onRejected);
         membership.addListener(listener);
         this.cleaner = Thread.ofVirtual()
@@ -239,6 +250,7 @@ final class ManagedAddresses implements AddressAuthority {
         Assignments assignments = membership.await(
                 onAssignments -> isAllocated(onAssignments.view(), endpoint, claimed), ASSIGNMENT_TIMEOUT);
         List<Address> addresses = allocated(assignments.view(), endpoint);
+        beforeAttach.accept(network);
         held.put(endpoint, addresses);
         return addresses.stream().map(IpamAddresses::ip).toList();
     }

@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.managers.Allocations;
@@ -43,11 +44,29 @@ public final class SwarmManagers implements Managers {
     private final Host host;
     private final ServiceSpecCache specs = new ServiceSpecCache();
     private volatile @Nullable ManagedAddresses addresses;
+    private volatile @Nullable AccessReconciler access;
     private volatile @Nullable Thread keyRotator;
 
     public SwarmManagers(ClusterMember membership, Host host) {
         this.membership = membership;
         this.host = host;
+    }
+
+    /**
+     * Starts applying the swarm's access rules to the node that was started with this object, until it is closed. Must
+     * be called before the node attaches an endpoint.
+     */
+    public void enforceRulesOn(OverlayNode node, Consumer<String> log) {
+        var started = new AccessReconciler(membership, node, log);
+        access = started;
+        started.start();
+    }
+
+    private void beforeAttach(String network) {
+        AccessReconciler rules = access;
+        if (rules != null) {
+            rules.prepare(network);
+        }
     }
 
     @Override
@@ -57,7 +76,8 @@ public final class SwarmManagers implements Managers {
                 membership,
                 host,
                 dataPath,
-                () -> cluster.others() > 0 || nanoClock.getAsLong() - discoveryDeadline > 0);
+                () -> cluster.others() > 0 || nanoClock.getAsLong() - discoveryDeadline > 0,
+                this::beforeAttach);
         addresses = started;
         return started;
     }
@@ -186,6 +206,10 @@ public final class SwarmManagers implements Managers {
         ManagedAddresses allocator = addresses;
         if (allocator != null) {
             allocator.stop();
+        }
+        AccessReconciler rules = access;
+        if (rules != null) {
+            rules.stop();
         }
         Thread rotator = keyRotator;
         if (rotator != null) {

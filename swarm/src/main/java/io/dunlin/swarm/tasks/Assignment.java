@@ -5,7 +5,6 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.ServiceSettings;
@@ -38,8 +37,6 @@ public record Assignment(
         Origin origin,
         int attempts,
         int failures) {
-    private static final int MAX_NAME_LENGTH = 63;
-
     /** What may have happened to a task before this agent first saw it. */
     public enum Origin {
         /** The task was assigned while this agent was running. */
@@ -58,9 +55,7 @@ public record Assignment(
      */
     public static Assignment of(
             NodeView view, NodeView.Task task, ServiceEntry service, Origin origin, String node, NodeDescription host) {
-        String suffix = (task.slot() == 0 ? "." : "." + task.slot() + ".") + TaskEntry.shortId(task.id());
-        String name = service.name().substring(0, Math.min(service.name().length(), MAX_NAME_LENGTH - suffix.length()))
-                + suffix;
+        String name = task.name(service.name());
         TaskSpec spec = new Templates(
                         new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
                         new Templates.Node(node, host.hostname(), host.os(), host.architecture()),

@@ -60,7 +60,7 @@ class ManagedAddressesTest {
         for (String endpoint : List.of("attached", "late", "forgotten")) {
             part.change(new Command.Attach("n1", part.node(), endpoint, List.of()));
         }
-        addresses = new ManagedAddresses(part, host, IpAddress.parse("198.18.0.1"), () -> true);
+        addresses = new ManagedAddresses(part, host, IpAddress.parse("198.18.0.1"), () -> true, _ -> {});
         addresses.open(List.of(NetworkSpec.named(NETWORK)));
     }
 

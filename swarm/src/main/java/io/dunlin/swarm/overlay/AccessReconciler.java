@@ -1,0 +1,162 @@
+package io.dunlin.swarm.overlay;
+
+import io.dunlin.cluster.manager.Assignments;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a node's networks the {@linkplain AccessView access settings} that the managers have decided. This happens at
+ * two points:
+ * <ol>
+ *   <li>Before an endpoint is attached, on the attaching thread. Every endpoint of a swarm node first gets its addresses
+ *       from the node's view, which may be the stored one. A backend is therefore guarded from its first packet,
+ *       whoever attaches it, and also if Docker's driver reattaches a container before the node has adopted its task.
+ *   <li>Whenever the view changes, on a dedicated thread. The thread that delivers the view must not wait for the node's
+ *       lock, and the one that applies services may be blocked by an endpoint.
+ * </ol>
+ *
+ * <p>Thread-safe. The node's lock is taken inside this object's monitor.
+ */
+final class AccessReconciler {
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final ClusterMember membership;
+    private final OverlayNode node;
+    private final FailureLog failures;
+    private final Semaphore updates = new Semaphore(0);
+    private final Consumer<Assignments> listener = this::onAssignments;
+    private final Thread thread;
+
+    // Guarded by this.
+    private final Map<OverlayNetwork, AccessView.Network> applied = new HashMap<>();
+    private @Nullable AccessView latest;
+
+    AccessReconciler(ClusterMember membership, OverlayNode node, Consumer<String> log) {
+        this.membership = membership;
+        this.node = node;
+        this.failures = new FailureLog(log);
+        this.thread = Thread.ofVirtual().name("dunlin-swarm-access").unstarted(this::run);
+    }
+
+    void start() {
+        node.health().include(() -> FailureLog.asProblems(failures.all()));
+        membership.addListener(listener);
+        thread.start();
+    }
+
+    private void onAssignments(Assignments assignments) {
+        updates.release();
+    }
+
+    /** Brings a network up to date before an endpoint is attached to it. If this throws, the attachment must fail. */
+    synchronized void prepare(String network) {
+        for (OverlayNetwork open : node.networks()) {
+            if (open.spec().name().equals(network)) {
+                apply(open);
+            }
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                if (failures.all().isEmpty()) {
+                    updates.acquire();
+                } else {
+                    var _ = updates.tryAcquire(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                }
+                updates.drainPermits();
+                try {
+                    failures.replace(applyAll());
+                } catch (RuntimeException | VirtualMachineError e) {
+                    failures.raise("cannot apply the swarm's access rules on this node", e);
+                }
+            }
+        } catch (InterruptedException _) {
+            // The node is closing.
+        }
+    }
+
+    /** Updates all networks, and returns the reason for each activity that has failed. */
+    private synchronized Map<String, String> applyAll() {
+        var failed = new HashMap<String, String>();
+        List<OverlayNetwork> open = node.networks();
+        applied.keySet().retainAll(open);
+        for (OverlayNetwork network : open) {
+            try {
+                apply(network);
+            } catch (RuntimeException e) {
+                if (node.networks().contains(network)) { // Otherwise the node has just left it.
+                    failed.put(
+                            "cannot apply the access rules of network "
+                                    + network.spec().name(),
+                            FailureLog.describe(e));
+                }
+            }
+        }
+        view().map(AccessView::errors)
+                .orElse(Map.of())
+                .forEach((service, error) ->
+                        failed.put("service " + service + " may deny clients that its rules allow", error));
+        return failed;
+    }
+
+    private Optional<AccessView> view() {
+        Optional<NodeView> view = membership.assignments().map(Assignments::view);
+        if (view.isPresent() && (latest == null || !latest.isOf(view.get()))) {
+            latest = new AccessView(view.get(), Optional.ofNullable(latest));
+        }
+        return Optional.ofNullable(latest);
+    }
+
+    private void apply(OverlayNetwork network) {
+        int vni = Objects.requireNonNull(network.spec().vni()).value();
+        Optional<AccessView.Network> assigned = view().flatMap(view -> view.network(vni));
+        if (assigned.isEmpty() && !network.endpoints().isEmpty()) {
+            return; // The network or this node has been removed by force. What still runs here keeps its rules.
+        }
+        AccessView.Network before = applied.getOrDefault(network, AccessView.Network.NONE);
+        AccessView.Network after = assigned.orElse(AccessView.Network.NONE);
+        if (!after.policies().equals(before.policies())) {
+            network.policies().setManaged(after.policies());
+        }
+        forEachChange(
+                before.tasks(),
+                after.tasks(),
+                "",
+                (endpoint, service) ->
+                        network.services().expect(endpoint, service.isEmpty() ? List.of() : List.of(service)));
+        forEachChange(before.labels(), after.labels(), Map.of(), network.services()::setLabels);
+        applied.put(network, after);
+    }
+
+    /** Passes each new or changed entry to an action, and each removed key with the value {@code none}. */
+    private static <V> void forEachChange(
+            Map<String, V> before, Map<String, V> after, V none, BiConsumer<String, V> action) {
+        before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(key -> action.accept(key, none));
+        after.forEach((key, value) -> {
+            if (!value.equals(before.get(key))) {
+                action.accept(key, value);
+            }
+        });
+    }
+
+    /** Stops the thread without waiting for it. Idempotent. */
+    void stop() {
+        membership.removeListener(listener);
+        thread.interrupt();
+    }
+}
