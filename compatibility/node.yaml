@@ -66,6 +66,7 @@ networks:
         gateway: false
         service: web
         weight: 2
+        labels: {}
       - {name: web.2, pid: 1234}
     services:
       - name: web
@@ -79,5 +80,7 @@ networks:
         healthInterval: 5s
         healthTimeout: 2s
         healthRetries: 3
+        allowFrom: [api:8080, label=team=ops, outside]
+        allowMode: audit
     remotes:
       - {name: web.3, addresses: [10.0.0.3], vtep: 192.168.39.3, mac: "02:42:0a:00:00:03"}

@@ -191,12 +191,14 @@ paths:
                 tasks: {$ref: '#/components/schemas/TaskChange'}
                 labels: {$ref: '#/components/schemas/Labels'}
                 registryAuth: {$ref: '#/components/schemas/RegistryLogin'}
+                allowFrom: {type: array, items: {type: string}, description: "Access rules, such as api:5432. Default: everyone may call"}
+                allowMode: {type: string, enum: [enforce, audit]}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /update-service:
     post:
-      summary: "Changes the tasks, labels or published ports of a service in one step"
+      summary: "Changes the tasks, labels, access rules or published ports of a service in one step"
       requestBody:
         content:
           application/json:
@@ -213,6 +215,11 @@ paths:
                 labels: {$ref: '#/components/schemas/Labels'}
                 withoutLabels: {type: array, items: {type: string}}
                 registryAuth: {$ref: '#/components/schemas/RegistryLogin'}
+                allowFrom: {type: array, items: {type: string}, description: "Replaces all access rules, unless it is empty"}
+                allowFromAdd: {type: array, items: {type: string}}
+                allowFromRemove: {type: array, items: {type: string}}
+                allowMode: {type: string, enum: [enforce, audit]}
+                allowAll: {type: boolean, description: "Removes all access rules"}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -815,6 +822,7 @@ components:
         service: {type: string}
         madeBy: {type: string}
         waitsFor: {type: string}
+        labels: {$ref: '#/components/schemas/Labels'}
     Service:
       type: object
       properties:
@@ -834,6 +842,15 @@ components:
         id: {type: string}
         labels: {$ref: '#/components/schemas/Labels'}
         networks: {type: array, items: {$ref: '#/components/schemas/ServiceNetwork'}}
+        access: {$ref: '#/components/schemas/ServiceAccess'}
+    ServiceAccess:
+      type: object
+      description: "Omitted if the service has no access rules"
+      properties:
+        allowFrom: {type: array, items: {type: string}}
+        mode: {type: string, enum: [enforce, audit]}
+        denied: {type: integer, description: "Packets to this node's backends that the rules refused"}
+        audited: {type: integer, description: "Packets to this node's backends that passed only because of the audit mode"}
     ServiceNetwork:
       type: object
       properties:
@@ -1074,6 +1091,7 @@ components:
         gateway: {type: boolean}
         service: {type: string}
         weight: {type: integer}
+        labels: {$ref: '#/components/schemas/Labels'}
     NewService:
       type: object
       properties:

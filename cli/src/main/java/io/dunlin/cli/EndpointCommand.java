@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -129,6 +131,14 @@ final class EndpointCommand extends CommandGroup {
                 description = "Set the load-balancing weight for new connections, 1 to 100. Default: ${DEFAULT-VALUE}.")
         private int weight;
 
+        @Option(
+                names = {"-l", "--label"},
+                paramLabel = "KEY=VALUE",
+                description = "Set a label, which access rules can match and servers can read. Repeatable.")
+        private List<String> labels = new ArrayList<>();
+
+        private Map<String, String> parsedLabels = Map.of();
+
         @SuppressWarnings("NullAway.Init") // set during validation
         private EndpointSpec endpointSpec;
 
@@ -143,6 +153,9 @@ final class EndpointCommand extends CommandGroup {
                         routes.stream().map(Cidr::parse).toList(),
                         service,
                         weight);
+                parsedLabels = EndpointOptions.DEFAULT
+                        .labels(Labels.parse("--label", labels))
+                        .labels();
             } catch (IllegalArgumentException e) {
                 throw new BadInput(String.valueOf(e.getMessage()), e);
             }
@@ -174,7 +187,7 @@ final class EndpointCommand extends CommandGroup {
         @Override
         Output execute(ControlClient node) throws IOException {
             EndpointsReply attached = node.sendAndWait(
-                    new AttachEndpoint(network(), EndpointJson.of(endpointSpec, hasGateway)),
+                    new AttachEndpoint(network(), EndpointJson.of(endpointSpec, hasGateway, parsedLabels)),
                     () -> printNotice(
                             "waiting for the node to allocate an address (Ctrl-C stops waiting but does not cancel the request)"));
             return new Output(attached, NetworkText.endpoints(attached));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Parses the labels of services and configs. */
+/** Parses the labels of services, endpoints and configs. */
 final class Labels {
     private Labels() {}
 

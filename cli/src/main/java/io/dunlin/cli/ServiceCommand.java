@@ -92,7 +92,7 @@ final class ServiceCommand extends CommandGroup {
             name = "inspect",
             description = {
                 "Show details of a service.",
-                "Shows its settings, the nodes that announce it, and each backend with its state and its number of connections from this node."
+                "Shows its settings, its access rules, the nodes that announce it, and each backend with its state and its number of connections from this node."
             },
             footer = {"  overlay-node service inspect web", "  overlay-node service inspect web --json"})
     static final class Inspect extends SingleServiceCommand {

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.output.ServiceText;
+import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.cli.service.Convergence;
 import io.dunlin.cli.service.EnvFile;
 import io.dunlin.cli.service.Mounts;
@@ -8,6 +9,7 @@ import io.dunlin.cli.service.TaskFlags;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
@@ -46,6 +48,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service create --name www --network front --network back busybox httpd -f -h /www",
             "  overlay-node service create --name api --replicas 3 --publish 8081:8080 -- ./api --port 8080",
             "  overlay-node service create --name migrate --mode replicated-job --detach=false -- ./migrate",
+            "  overlay-node service create --name db --allow-from api:5432 --allow-from label=team=ops postgres",
             "  overlay-node service create web --port 80:8080",
             "  overlay-node service create dns --port 53/udp --port 53 --vip 10.0.0.53",
             "  overlay-node service create web --publish 8080:80    # host port 8080 to port 80",
@@ -88,6 +91,24 @@ final class ServiceCreateCommand extends ConvergingCommand {
             paramLabel = "KEY=VALUE",
             description = "Set a label on the service. Repeatable.")
     private List<String> labels = new ArrayList<>();
+
+    @Option(
+            names = "--allow-from",
+            paramLabel = "RULE",
+            split = ",",
+            hideParamSyntax = true,
+            description = {
+                "Accept only the listed callers. Repeatable, or separated by commas. Default: everyone.",
+                "A rule is SOURCE[:PORT[-PORT]][/tcp|udp|sctp|icmp], with the backend's ports. SOURCE is a service name, endpoint=NAME, label=KEY=VALUE,"
+                        + " a subnet, or \"outside\" for the clients of published ports."
+            })
+    private List<String> allowed = new ArrayList<>();
+
+    @Option(
+            names = "--allow-mode",
+            paramLabel = "enforce|audit",
+            description = "Refuse what the access rules do not allow, or only count it. Default: enforce.")
+    private @Nullable String allowMode;
 
     @Option(
             names = {"--env", "-e"},
@@ -163,7 +184,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
                     change,
                     Labels.parse("--label", labels),
                     List.of(),
-                    tasks.registryLogin(command.workload().image(), this::printNotice));
+                    tasks.registryLogin(command.workload().image(), this::printNotice),
+                    AccessChange.of(allowed, allowMode).validated());
             request = CreateService.of(network.orElse(null), spec, settings);
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
@@ -221,6 +243,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
             printNotice("service " + service.name() + " joined network " + service.network()
                     + " (use --network to choose another)");
         }
+        AccessWarnings.of(service, AccessChange.NONE).forEach(this::printNotice);
         return follow(node, created, Convergence.Goal.CREATE, ServiceText::details);
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.output.ServiceText;
+import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.cli.service.Convergence;
 import io.dunlin.cli.service.Mounts;
 import io.dunlin.cli.service.TaskFlags;
@@ -9,6 +10,7 @@ import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
@@ -33,12 +35,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code overlay-node service update}: changes a service's tasks, labels and published ports. */
+/** {@code overlay-node service update}: changes a service's tasks, labels, access rules and published ports. */
 @Command(
         name = "update",
         description = {
             "Update a service.",
-            "Changes what the service runs and which ports it publishes. Tasks are replaced in a rolling update, and each task's connections are"
+            "Changes what the service runs, which ports it publishes and who may call it. Tasks are replaced in a rolling update, and each task's connections are"
                     + " drained before it stops. Omitted options keep their current values; the defaults below do not apply."
                     + " An empty value removes an option such as --health-cmd or --hostname, and --init=false turns a flag off."
         },
@@ -46,6 +48,7 @@ import picocli.CommandLine.ParameterException;
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",
             "  overlay-node service update --args \"--port 8080 --verbose\" --env-add LEVEL=debug api",
             "  overlay-node service update --network-add back --detach=false api",
+            "  overlay-node service update --allow-from-add batch:5432 --allow-from-rm label=team=ops db",
             "  overlay-node service update --publish-add 8080:80 web",
             "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
         })
@@ -120,6 +123,41 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(names = "--label-rm", paramLabel = "KEY", description = "Remove a label of the service.")
     private List<String> withoutLabels = new ArrayList<>();
 
+    @Option(
+            names = "--allow-from",
+            paramLabel = "RULE",
+            split = ",",
+            hideParamSyntax = true,
+            description =
+                    "Replace all access rules, in the format of \"service create --allow-from\". No task is restarted. Repeatable.")
+    private List<String> allowed = new ArrayList<>();
+
+    @Option(
+            names = "--allow-from-add",
+            paramLabel = "RULE",
+            split = ",",
+            hideParamSyntax = true,
+            description = "Add an access rule. Repeatable.")
+    private List<String> allowedAdded = new ArrayList<>();
+
+    @Option(
+            names = "--allow-from-rm",
+            paramLabel = "RULE",
+            split = ",",
+            hideParamSyntax = true,
+            description =
+                    "Remove an access rule, and close the connections that only it allowed. A service without rules accepts everything. Repeatable.")
+    private List<String> allowedRemoved = new ArrayList<>();
+
+    @Option(
+            names = "--allow-mode",
+            paramLabel = "enforce|audit",
+            description = "Refuse what the access rules do not allow, or only count it.")
+    private @Nullable String allowMode;
+
+    @Option(names = "--allow-all", description = "Remove all access rules, so that the service accepts everything.")
+    private boolean allowsAll;
+
     @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")
     private boolean rollsBack;
 
@@ -136,7 +174,8 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                 taskChange.equals(TaskChange.NONE) ? null : taskChange,
                 Labels.parse("--label-add", labels),
                 withoutLabels,
-                null);
+                null,
+                new AccessChange(allowed, allowedAdded, allowedRemoved, allowMode, allowsAll).validated());
         boolean isChanged = !change.equals(ServiceChange.NONE) || tasks.sendsRegistryLogin();
         if (rollsBack == isChanged) {
             throw new BadInput(
@@ -183,6 +222,10 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                         tasks.registryLogin(image == null ? currentImage(node) : image, this::printNotice))
                 : change;
         ServicesReply reply = node.send(UpdateService.of(target.network(), target.service(), complete));
+        if (!change.access().equals(AccessChange.NONE)
+                || !change.ports().added().isEmpty()) {
+            AccessWarnings.of(reply.services().getFirst(), change.access()).forEach(this::printNotice);
+        }
         return follow(node, reply, Convergence.Goal.UPDATE, ServiceText::details);
     }
 

@@ -275,6 +275,10 @@ class CommandLineTest {
             network create backend --opt fast | invalid --opt fast: expected encrypted, multicast, gateway or com.docker.network.driver.mtu=N
             network create backend --mtu 100 | network "backend": invalid MTU 100: expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay
             endpoint attach --name db --netns db --pid 1 | --netns db and --pid 1 cannot be combined: use only one
+            service create db --allow-from api --allow-mode log | unknown access mode "log": expected enforce or audit
+            service update db --allow-all --allow-from api | --allow-all removes all access rules, so it cannot be combined with other changes to them
+            service update db --allow-from api,web --allow-from-rm ops | --allow-from replaces all access rules, so it cannot be combined with --allow-from-add or --allow-from-rm: list all rules with --allow-from
+            endpoint attach --name db --label =ops | invalid --label "=ops": expected KEY=VALUE
             endpoint attach --name db --pid 0 | invalid --pid 0: expected the ID of a running process, 1 or greater
             endpoint attach --name db --netns .. | invalid --netns "..": expected a name such as web1, or a path
             endpoint attach --name db --ip 10.1.0 | not an IP address: "10.1.0" (like 10.0.0.2 or fd00::2)

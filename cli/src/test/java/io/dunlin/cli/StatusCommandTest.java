@@ -43,7 +43,8 @@ class StatusCommandTest {
                 null,
                 null,
                 Map.of(),
-                List.of());
+                List.of(),
+                null);
         var status = new StatusReply(
                 "host1",
                 "192.168.39.1 port 4789",

@@ -33,7 +33,15 @@ final class NodeMeters {
 
     /** All metrics, in output order. */
     static final List<Meter<NodeSnapshot>> ALL = Stream.of(
-                    node(), tcpMemory(), dataPath(), cluster(), PathMeters.all(), networks(), services(), keys())
+                    node(),
+                    tcpMemory(),
+                    dataPath(),
+                    cluster(),
+                    PathMeters.all(),
+                    networks(),
+                    services(),
+                    PolicyMeters.all(),
+                    keys())
             .flatMap(List::stream)
             .toList();
 

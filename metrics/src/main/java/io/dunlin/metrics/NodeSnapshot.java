@@ -44,7 +44,8 @@ record NodeSnapshot(
             int peerEndpoints,
             int staticEndpoints,
             Traffic traffic,
-            List<ServiceStatus> services) {
+            List<ServiceStatus> services,
+            List<PolicyMeters.Policy> policies) {
         static Network of(OverlayNetwork network) {
             return new Network(
                     network.spec().name(),
@@ -52,7 +53,8 @@ record NodeSnapshot(
                     network.peers().count(),
                     network.remotes().size(),
                     network.traffic(),
-                    network.services().all());
+                    network.services().all(),
+                    PolicyMeters.Policy.allOf(network.policies()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -52,6 +53,7 @@ public final class Attachment implements AutoCloseable {
 
     private final OverlayNode node;
     private final OverlayNetwork network;
+    private final EndpointOptions options;
     private final boolean hasManagers;
     private final boolean keepsAddress;
     private final Progress progress;
@@ -69,9 +71,15 @@ public final class Attachment implements AutoCloseable {
      * @param keepsAddress whether the address stays allocated after the exit, for the next JVM with the same name
      */
     public Attachment(
-            OverlayNode node, OverlayNetwork network, boolean hasManagers, boolean keepsAddress, Progress progress) {
+            OverlayNode node,
+            OverlayNetwork network,
+            EndpointOptions options,
+            boolean hasManagers,
+            boolean keepsAddress,
+            Progress progress) {
         this.node = node;
         this.network = network;
+        this.options = options;
         this.hasManagers = hasManagers;
         this.keepsAddress = keepsAddress;
         this.progress = progress;
@@ -84,6 +92,11 @@ public final class Attachment implements AutoCloseable {
                         ? "no manager of the swarm has allocated an address"
                         : "node " + owner() + ", which allocates the addresses of network "
                                 + network.spec().name() + ", does not respond");
+        String service = wanted.service();
+        if (service != null) {
+            // The service's rules guard the JVM from now on, and servers recognize it, although it gets no flows yet.
+            network.services().expect(wanted.name(), List.of(service));
+        }
         Endpoint attached = null;
         while (attached == null) {
             try {
@@ -97,7 +110,6 @@ public final class Attachment implements AutoCloseable {
         }
         endpoint = attached;
         attached.socketHost().usePlatformTimerThread();
-        String service = wanted.service();
         while (service != null) {
             try {
                 define(service);
@@ -137,14 +149,14 @@ public final class Attachment implements AutoCloseable {
                 throw new IOException("address " + wanted.addresses() + " is in use by "
                         + holder.get().name() + " on node " + holder.get().node());
             }
-            return network.attach(spec);
+            return network.attach(spec, options);
         }
         List<IpAddress> spare = spareAddresses(
                 wanted.name() + "/" + node.name() + "/" + conflicts, !owner().equals(node.name()) && isNetworkNew());
         for (IpAddress address : spare) {
             spec = spec.address(address.toString());
         }
-        Endpoint attached = network.attach(spec);
+        Endpoint attached = network.attach(spec, options);
         if (!spare.isEmpty()) {
             Console.info(
                     "claiming " + spare + " without waiting for node " + owner() + ", which allocates the addresses");

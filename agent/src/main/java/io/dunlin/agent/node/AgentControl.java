@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ import java.util.function.Predicate;
  * @param reload the node's desired state
  * @param network the name of the JVM's network
  * @param endpoint the JVM's endpoint, with its addresses
+ * @param labels the labels of that endpoint
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
 record AgentControl(
@@ -45,6 +47,7 @@ record AgentControl(
         Optional<SwarmControl> swarm,
         String network,
         EndpointSpec endpoint,
+        Map<String, String> labels,
         Predicate<String> modules)
         implements SwarmHost.Node {
     /** The requests that are allowed besides queries. Any other one is refused, including those that are added later. */
@@ -113,7 +116,7 @@ record AgentControl(
                 .describeEndpoints(request.network(), null)
                 .endpoints());
         if (request.network() == null || network.equals(request.network())) {
-            all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint));
+            all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint, labels));
         }
         return new EndpointsReply(all);
     }

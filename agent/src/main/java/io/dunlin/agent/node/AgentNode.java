@@ -18,7 +18,9 @@ import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -36,8 +38,10 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -51,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It finds the {@link Cluster}, and with it the underlay address.
  *   <li>It starts the node, and waits for the state of the cluster.
  *   <li>It opens the network, or creates it.
- *   <li>It makes the JVM's {@link Attachment} to the network.
+ *   <li>It sets the access rules of the JVM's service, and makes the JVM's {@link Attachment} to the network.
  *   <li>It opens the control socket.
  *   <li>It waits until the peers know the endpoint and the keys are agreed, so that the first connection works.
  * </ol>
@@ -65,6 +69,7 @@ public final class AgentNode {
     private final Resources resources = new Resources();
 
     private volatile @Nullable Attachment attachment;
+    private volatile @Nullable OverlayNetwork attachedNetwork;
     private volatile String summary = "";
 
     /**
@@ -116,6 +121,7 @@ public final class AgentNode {
                 cluster.awaitNetwork(node, file.flatMap(ConfigFile::network).or(options::network));
         FileReload networks = openNetworks(node, plan, networkName);
         OverlayNetwork network = networks.networks().network(networkName).orElseThrow();
+        attachedNetwork = network;
         checkNetwork(node, network, plan);
         if (wanted.addresses().isEmpty() && isOwner(node, networkName)) {
             checkAllocatable(network.spec().subnets(), plan);
@@ -125,9 +131,11 @@ public final class AgentNode {
         boolean keepsAddress = options.name().isPresent()
                 || file.isPresent()
                 || options.state().isPresent();
-        var attached = new Attachment(node, network, swarm.isPresent(), keepsAddress, progress);
+        EndpointOptions endpointOptions = endpointOptions(file);
+        var attached = new Attachment(node, network, endpointOptions, swarm.isPresent(), keepsAddress, progress);
         resources.add(attached);
         Optional<String> service = options.service().or(() -> Optional.ofNullable(wanted.service()));
+        setPolicy(network);
         Endpoint endpoint = attached.attach(service.map(wanted::service).orElse(wanted));
         attachment = attached;
         var overlay = new EndpointOverlay(network, endpoint, options.listensOnHost());
@@ -140,6 +148,7 @@ public final class AgentNode {
                         swarm,
                         networkName,
                         service.map(endpoint.spec()::service).orElse(endpoint.spec()),
+                        endpointOptions.labels(),
                         modules)
                 .open(plan);
         if (control.isPresent()) {
@@ -160,6 +169,29 @@ public final class AgentNode {
                 + " on " + (network.spec().isEncrypted() ? "encrypted " : "") + "network " + networkName + "; "
                 + cluster.describe(node);
         return overlay;
+    }
+
+    /** Returns the options of the JVM's endpoint. The labels of the agent's options replace those of the file by key. */
+    private EndpointOptions endpointOptions(Optional<ConfigFile> file) {
+        var labels = new HashMap<>(file.map(ConfigFile::labels).orElse(Map.of()));
+        labels.putAll(options.access().labels());
+        try {
+            return EndpointOptions.DEFAULT.labels(labels);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    /** Sets the rules of the JVM's service. Without the option, the rules that others have set stay in force. */
+    private void setPolicy(OverlayNetwork network) throws IOException {
+        AccessPolicy policy = options.access().policy();
+        if (!policy.isOpen()) {
+            try {
+                network.policies().set(options.service().orElseThrow(), policy);
+            } catch (IllegalStateException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
     }
 
     /** The default name tells apart the JVMs of one host, unless a state directory needs the same name on each start. */
@@ -283,6 +315,11 @@ public final class AgentNode {
             resources.add(ports);
             ports.open(control, Console::info);
         }
+    }
+
+    /** Returns the network of this JVM. Must not be called before {@link #start} has returned. */
+    public OverlayNetwork network() {
+        return Objects.requireNonNull(attachedNetwork, "the node has not started");
     }
 
     /** Returns one line that says where the JVM is, and how others join it. */

@@ -10,6 +10,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,8 +19,9 @@ import java.util.Optional;
  * @param plan the configuration without the JVM's endpoint
  * @param network the JVM's network, or empty if neither the options nor the file name one
  * @param endpoint the JVM's endpoint
+ * @param labels the labels of that endpoint
  */
-record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint) {
+record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint, Map<String, String> labels) {
     /**
      * Reads the file. The JVM's endpoint is the one that the option {@code name} selects, or else the only one without
      * a namespace. If the file has no such endpoint, one is added.
@@ -56,7 +58,8 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
             return new ConfigFile(
                     plan,
                     network,
-                    EndpointSpec.named(options.name().orElse(plan.node().name())));
+                    EndpointSpec.named(options.name().orElse(plan.node().name())),
+                    Map.of());
         }
         if (own.size() > 1) {
             throw new BadInput(path + " has several endpoints without a namespace: choose this JVM's with name=NAME");
@@ -71,7 +74,7 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
                         .filter(other -> !other.equals(endpoint))
                         .toList()))
                 .toList();
-        return new ConfigFile(plan.networks(rest), network, endpoint.spec());
+        return new ConfigFile(plan.networks(rest), network, endpoint.spec(), endpoint.labels());
     }
 
     private static boolean hasNoNamespace(DesiredNetwork.Endpoint endpoint) {

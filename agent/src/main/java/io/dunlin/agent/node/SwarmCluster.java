@@ -61,6 +61,11 @@ final class SwarmCluster implements Cluster {
                     + " belongs to a member of a swarm, whose managers decide on keys and subnets:"
                     + " remove key-file and subnet, or choose another state directory");
         }
+        if (!options.access().policy().isOpen()) {
+            throw new BadInput(
+                    directory.orElseThrow() + " belongs to a member of a swarm, whose managers decide on access rules:"
+                            + " remove allow-from, and run \"overlay-node service update --allow-from\" on a manager");
+        }
         if (options.network().isEmpty()
                 && file.map(plan -> plan.networks().isEmpty()).orElse(true)) {
             throw new BadInput(

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param network the network to attach to
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
+ * @param access the access rules of that service, and the labels of the endpoint
  * @param isEncrypted whether the network must be encrypted
  * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
@@ -44,6 +45,7 @@ public record AgentOptions(
         Optional<String> network,
         List<String> join,
         Optional<String> service,
+        AccessOptions access,
         boolean isEncrypted,
         boolean hasMulticast,
         Optional<Path> keyFile,
@@ -69,6 +71,7 @@ public record AgentOptions(
                 values.one(Option.NETWORK, text -> legalName("network", text)),
                 values.all(Option.JOIN, AgentOptions::member),
                 values.one(Option.SERVICE, text -> hostName("service", text)),
+                AccessOptions.parse(values),
                 values.one(Option.ENCRYPTED, text -> isFirst(text, "true", "false"))
                         .orElse(false),
                 values.one(Option.MULTICAST, text -> isFirst(text, "true", "false"))
@@ -96,7 +99,17 @@ public record AgentOptions(
             }
         }
         if (tokenFile.isPresent()) {
-            reject(values, Option.TOKEN_FILE, "a swarm's managers decide this", Option.KEY_FILE, Option.SUBNET);
+            reject(
+                    values,
+                    Option.TOKEN_FILE,
+                    "a swarm's managers decide this",
+                    Option.KEY_FILE,
+                    Option.SUBNET,
+                    Option.ALLOW_FROM);
+        }
+        if (values.has(Option.ALLOW_FROM) && service.isEmpty()) {
+            throw new BadInput(
+                    values.source(Option.ALLOW_FROM) + " sets the access rules of a service: add service=NAME");
         }
         if (isEncrypted && keyFile.isEmpty() && tokenFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
             throw missingKey();

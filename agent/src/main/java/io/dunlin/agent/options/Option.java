@@ -8,6 +8,9 @@ enum Option {
     NETWORK("backend"),
     JOIN("host1"),
     SERVICE("web"),
+    ALLOW_FROM("api:5432"),
+    ALLOW_MODE("audit"),
+    LABEL("team=ops"),
     ENCRYPTED("true"),
     MULTICAST("true"),
     KEY_FILE("cluster.key"),
@@ -48,6 +51,6 @@ enum Option {
     }
 
     boolean isRepeatable() {
-        return this == JOIN || this == SUBNET;
+        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL;
     }
 }

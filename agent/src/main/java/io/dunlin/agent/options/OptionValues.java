@@ -65,7 +65,8 @@ final class OptionValues {
                 .or(() -> Arrays.stream(Option.values())
                         .filter(option -> option.name().startsWith(name + "_") && !has(option))
                         .findFirst());
-        if (similar.isPresent()) {
+        // Unrelated names, such as DUNLIN_LAB, are as close to DUNLIN_LABEL as a misspelling.
+        if (similar.isPresent() && (similar.get() != Option.LABEL || name.startsWith(Option.LABEL.name()))) {
             throw new BadInput("unknown environment variable " + variable + ": did you mean "
                     + similar.get().variable() + "?");
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.AccessPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -64,6 +65,30 @@ class AgentOptionsTest {
     }
 
     @Test
+    void rulesAndLabelsAreRepeatable() {
+        AgentOptions flag = AgentOptions.parse(
+                "service=db,allow-from=api:5432,allow-from=label=team=ops,allow-mode=audit,label=tier=data,label=canary,multicast",
+                Map.of());
+        AgentOptions environment = AgentOptions.parse(
+                "service=db",
+                Map.of(
+                        "DUNLIN_ALLOW_FROM",
+                        "api:5432, label=team=ops",
+                        "DUNLIN_ALLOW_MODE",
+                        "audit",
+                        "DUNLIN_LABEL",
+                        "tier=data canary",
+                        "DUNLIN_MULTICAST",
+                        "true"));
+
+        assertThat(environment).isEqualTo(flag);
+        assertThat(flag.access().policy())
+                .isEqualTo(AccessPolicy.allowFrom("api:5432", "label=team=ops").audit());
+        assertThat(flag.access().labels()).isEqualTo(Map.of("tier", "data", "canary", ""));
+        assertThat(flag.networkOptions().hasMulticast()).isTrue();
+    }
+
+    @Test
     void theFlagReplacesAVariable() {
         AgentOptions options = AgentOptions.parse("join=10.1.0.1,state=~/s", Map.of("DUNLIN_JOIN", "not valid!"));
 
@@ -78,7 +103,16 @@ class AgentOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KEYFILE,KEY_FILE", "KEY,KEY_FILE", "key_file,KEY_FILE", "ENCRYPT,ENCRYPTED", "NETWORKS,NETWORK"})
+    @CsvSource({
+        "KEYFILE,KEY_FILE",
+        "KEY,KEY_FILE",
+        "key_file,KEY_FILE",
+        "ENCRYPT,ENCRYPTED",
+        "NETWORKS,NETWORK",
+        "LABELS,LABEL",
+        "ALLOWFROM,ALLOW_FROM",
+        "ALLOW,ALLOW_FROM"
+    })
     void aMisspelledVariableIsAnError(String given, String meant) {
         assertThatThrownBy(() -> AgentOptions.parse("", Map.of("DUNLIN_" + given, "secret")))
                 .isInstanceOf(BadInput.class)
@@ -119,6 +153,12 @@ class AgentOptionsTest {
             encrypted                      | add key-file=FILE
             token-file=t,subnet=10.1.0.0/24 | cannot be combined with option token-file
             token-file=t,state=s,key-file=k | cannot be combined with option token-file
+            allow-from=api                 | add service=NAME
+            service=db,allow-from=api,web  | allow-from=A,allow-from=B
+            service=db,allow-from=api:0    | option allow-from:
+            service=db,allow-mode=audit    | has no effect without rules
+            label==ops                     | option label:
+            token-file=t,service=db,allow-from=api | a swarm's managers decide this
             config=node.yaml,join=a        | set it in node.yaml
             """)
     void aMistakeIsExplainedWithoutRepeatingASecret(String flag, String message) {

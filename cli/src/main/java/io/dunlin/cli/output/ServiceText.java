@@ -1,6 +1,7 @@
 package io.dunlin.cli.output;
 
 import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.node.HealthCheck;
@@ -43,6 +44,12 @@ public final class ServiceText {
         }
         if (!published(service).isEmpty()) {
             lines.add("  published: " + published(service));
+        }
+        ServiceAccess access = service.access();
+        if (access != null) {
+            access.allowFrom().forEach(rule -> lines.add("  allow from: " + rule));
+            lines.add("  allow mode: " + access.mode() + ", packets on this node: " + access.denied() + " denied, "
+                    + access.audited() + " audited");
         }
         ServiceTasks tasks = service.tasks();
         if (tasks != null) {

@@ -2,13 +2,18 @@ package io.dunlin.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.PoolsReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.spec.AccessChange;
+import io.dunlin.node.PublishedPort;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +21,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplyTextTest {
     private static ServicesReply.Service service(
             String mode, List<String> vips, List<String> ports, List<PublishedPorts.Port> published) {
+        return service(mode, vips, ports, published, null);
+    }
+
+    private static ServicesReply.Service service(
+            String mode,
+            List<String> vips,
+            List<String> ports,
+            List<PublishedPorts.Port> published,
+            @Nullable ServiceAccess access) {
         return new ServicesReply.Service(
                 "backend",
                 "web",
@@ -32,7 +46,43 @@ class ReplyTextTest {
                 null,
                 null,
                 Map.of(),
-                List.of());
+                List.of(),
+                access);
+    }
+
+    private static ServicesReply.Service publishedWith(@Nullable ServiceAccess access) {
+        return service(
+                "vip",
+                List.of(),
+                List.of(),
+                PublishedPorts.of(List.of(PublishedPort.tcp(8080, 80))).ports(),
+                access);
+    }
+
+    @Test
+    void theDetailsListTheAccessRules() {
+        assertThat(ServiceText.details(publishedWith(new ServiceAccess(List.of("api:80", "outside"), "enforce", 3, 0))))
+                .containsSequence(
+                        "  allow from: api:80",
+                        "  allow from: outside",
+                        "  allow mode: enforce, packets on this node: 3 denied, 0 audited");
+    }
+
+    @Test
+    void surprisingAccessRulesCauseAWarning() {
+        var removal = new AccessChange(List.of(), List.of(), List.of("api"), null, false);
+
+        assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE)).isEmpty();
+        assertThat(AccessWarnings.of(publishedWith(null), removal))
+                .singleElement()
+                .asString()
+                .contains("accepts everything");
+        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal))
+                .singleElement()
+                .asString()
+                .contains("add the rule \"outside\"");
+        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("outside:80"), "enforce", 0, 0)), removal))
+                .isEmpty();
     }
 
     @Test

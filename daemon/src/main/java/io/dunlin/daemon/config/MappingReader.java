@@ -4,7 +4,9 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.lb.LegalName;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -120,6 +122,23 @@ final class MappingReader {
         for (int i = 0; i < items.size(); i++) {
             values.add(parsed(path + key + "[" + i + "]", items.get(i), example, parse));
         }
+        return values;
+    }
+
+    /** Returns the mapping of arbitrary keys to single values under {@code key}, or an empty map if the key is absent. */
+    Map<String, String> strings(String key, String example) {
+        var entry = mapping.entries().get(key);
+        if (entry == null) {
+            return Map.of();
+        }
+        if (!(entry.value() instanceof YamlNode.Mapping nested)) {
+            throw new BadInput(location(entry.line(), path + key)
+                    + entry.value().kind() + " is not a mapping (e.g. " + key + ": " + example + ")");
+        }
+        var values = new HashMap<String, String>();
+        nested.entries()
+                .forEach((name, value) ->
+                        values.put(name, parsed(path + key + "." + name, value.value(), example, Function.identity())));
         return values;
     }
 

@@ -28,6 +28,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -347,7 +348,8 @@ public final class NodeFile {
                         "routes",
                         "gateway",
                         "service",
-                        "weight")
+                        "weight",
+                        "labels")
                 .stream()
                 .map(this::endpoint)
                 .toList();
@@ -387,7 +389,10 @@ public final class NodeFile {
         @Nullable
         Boolean gateway =
                 from.optional("gateway", "true", NodeFile::parseBoolean).orElse(null);
-        return new DesiredNetwork.Endpoint(Origin.file(from.location()), spec, gateway);
+        Map<String, String> labels = from.strings("labels", "{team: ops}");
+        return validated(
+                from.location(),
+                () -> new DesiredNetwork.Endpoint(Origin.file(from.location()), spec, gateway, labels));
     }
 
     private static EndpointSpec.Place place(MappingReader from) {

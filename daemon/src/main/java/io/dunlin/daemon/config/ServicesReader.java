@@ -1,14 +1,18 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.swarm.overlay.HealthCheckOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Reads the services of a network from the configuration file. */
@@ -51,7 +55,9 @@ final class ServicesReader {
                 "health",
                 "healthInterval",
                 "healthTimeout",
-                "healthRetries");
+                "healthRetries",
+                "allowFrom",
+                "allowMode");
     }
 
     private static DesiredNetwork.Service service(MappingReader from) {
@@ -72,8 +78,25 @@ final class ServicesReader {
             boolean prefersLocal =
                     from.optional("preferLocal", "true", NodeFile::parseBoolean).orElse(false);
             return new DesiredNetwork.Service(
-                    Origin.file(from.location()), health(from).of(prefersLocal ? spec.preferLocal() : spec));
+                            Origin.file(from.location()), health(from).of(prefersLocal ? spec.preferLocal() : spec))
+                    .policy(policy(from));
         });
+    }
+
+    private static AccessPolicy policy(MappingReader from) {
+        List<AccessRule> rules = from.list("allowFrom", "api:5432", AccessRule::parse);
+        Optional<AccessMode> mode = from.optional("allowMode", "audit", AccessMode::parse);
+        // An empty list looks as if it admitted nobody, but a service without rules admits everybody.
+        if (rules.isEmpty() && from.has("allowFrom")) {
+            throw new BadInput(
+                    from.location() + "\"allowFrom\" is empty: list at least one rule (e.g. allowFrom: [api:5432]),"
+                            + " or remove the key to accept everything");
+        }
+        if (rules.isEmpty() && mode.isPresent()) {
+            throw new BadInput(
+                    from.location() + "\"allowMode\" has no effect without rules: add \"allowFrom\", or remove it");
+        }
+        return mode.orElse(AccessMode.ENFORCE).policy(rules);
     }
 
     private static HealthCheckOptions health(MappingReader from) {

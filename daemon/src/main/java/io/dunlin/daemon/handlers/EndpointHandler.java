@@ -5,7 +5,7 @@ import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
-import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import java.io.IOException;
 
 /** Handles the requests that list, attach and detach the node's endpoints. */
@@ -15,10 +15,10 @@ record EndpointHandler(LocalNetworks networks) {
     }
 
     EndpointsReply attach(AttachEndpoint request) throws IOException {
-        EndpointSpec spec = request.endpoint().toSpec();
+        DesiredNetwork.Endpoint endpoint = request.endpoint().toDesired();
         String network = networks.resolve(request.network());
-        networks.attach(network, spec, request.endpoint().gateway());
-        return networks.describeEndpoints(network, spec.name());
+        networks.attach(network, endpoint);
+        return networks.describeEndpoints(network, endpoint.name());
     }
 
     EndpointsReply detach(DetachEndpoint request) {

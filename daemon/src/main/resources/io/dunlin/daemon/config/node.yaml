@@ -81,6 +81,7 @@ networks:
         gateway: false               # default: the network's setting; true: even with a default route
         service: web                 # the service that this endpoint is a backend of; default: none
         weight: 2                    # relative share of new connections; default: 1
+        labels: {team: ops}          # for access rules and caller identity; default: none
       - name: batch.1
         pid: 1234                    # uses the network namespace of this process
     services:                # created at startup; identical definitions on several hosts form one service
@@ -95,6 +96,8 @@ networks:
         healthInterval: 5s
         healthTimeout: 2s
         healthRetries: 3
+        allowFrom: [api:8080, outside]   # who may call the backends; default: everyone
+        allowMode: enforce           # or audit: only count what the rules would refuse
     remotes:                 # static endpoints behind VTEPs without gossip, such as Linux VXLAN devices
       - name: web.2
         addresses: [10.0.0.3]

@@ -62,7 +62,7 @@ class NodeFileTest {
         assertRejected(
                 GOOD.replace("{name: web.1, addresses", "{name: web.1, adresses"),
                 "node.yaml:10: unknown key \"networks[0].endpoints[0].adresses\": did you mean \"addresses\"? allowed here: name,"
-                        + " addresses, namespace, pid, device, routes, gateway, service, weight");
+                        + " addresses, namespace, pid, device, routes, gateway, service, weight, labels");
         assertRejected(
                 GOOD + "swarm: true\n",
                 "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, relay, links, keys, pools, names,"

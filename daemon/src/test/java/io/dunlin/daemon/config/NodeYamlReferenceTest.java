@@ -69,6 +69,9 @@ class NodeYamlReferenceTest {
             String path,
             Map<String, Set<String>> written,
             Map<String, Set<String>> known) {
+        if (path.endsWith(".labels.")) {
+            return; // Users choose the keys of labels.
+        }
         if (part instanceof ObjectNode mapping) {
             List<String> keys = mapping.propertyStream().map(Map.Entry::getKey).toList();
             written.computeIfAbsent(path, _ -> new TreeSet<>()).addAll(keys);

@@ -31,6 +31,7 @@ import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests changes to a node's desired state, made by reloading its configuration and by commands. */
@@ -175,7 +176,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .service("web");
         String reason = "namespace " + namespace + " does not exist: ip netns add db creates it";
         var waiting = new EndpointsReply.Endpoint(
-                "backend", "db", List.of("10.0.0.9"), "dunlin0", namespace, null, "web", "command", reason);
+                "backend", "db", List.of("10.0.0.9"), "dunlin0", namespace, null, "web", "command", reason, Map.of());
         assertThat(ask(client -> client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(db, false))))
                         .endpoints())
                 .containsExactly(waiting);

@@ -81,7 +81,8 @@ class ServiceRequestsTest extends NodeUnderControl {
                 null,
                 null,
                 Map.of(),
-                List.of());
+                List.of(),
+                null);
 
         assertThat(ask(client -> client.sendAndWait(CreateService.of(null, web("80:8080", "53/udp"), List.of(), null)))
                         .services())

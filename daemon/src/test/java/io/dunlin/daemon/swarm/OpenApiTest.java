@@ -18,6 +18,7 @@ import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
+import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
@@ -192,6 +193,7 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Attached", NetworksReply.Attached.class),
                         Map.entry("Endpoint", EndpointsReply.Endpoint.class),
                         Map.entry("Service", ServicesReply.Service.class),
+                        Map.entry("ServiceAccess", ServiceAccess.class),
                         Map.entry("Health", ServicesReply.Health.class),
                         Map.entry("Backend", ServicesReply.Backend.class))
                 .forEach((name, type) -> {

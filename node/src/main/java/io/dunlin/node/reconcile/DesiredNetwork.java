@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkOptions;
@@ -8,6 +9,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +58,12 @@ public record DesiredNetwork(
 
     /** Returns the effective attach options for an endpoint in this network. */
     public EndpointOptions options(Endpoint endpoint) {
+        EndpointOptions options = EndpointOptions.DEFAULT.labels(endpoint.labels());
         Boolean hasOwn = endpoint.gateway();
         if (hasOwn != null) {
-            return hasOwn ? EndpointOptions.DEFAULT.gateway() : EndpointOptions.DEFAULT;
+            return hasOwn ? options.gateway() : options;
         }
-        return hasGateway ? EndpointOptions.DEFAULT.gatewayUnlessRouted() : EndpointOptions.DEFAULT;
+        return hasGateway ? options.gatewayUnlessRouted() : options;
     }
 
     /**
@@ -119,11 +122,16 @@ public record DesiredNetwork(
      * An endpoint on this node.
      *
      * @param gateway whether the endpoint uses the node as its egress gateway, or null to use the network's setting
+     * @param labels the labels that access rules can match, within the limits of {@link EndpointOptions#label}
      */
     public record Endpoint(
-            Origin origin, EndpointSpec spec, @Nullable Boolean gateway) implements Part {
+            Origin origin, EndpointSpec spec, @Nullable Boolean gateway, Map<String, String> labels) implements Part {
+        public Endpoint {
+            labels = EndpointOptions.DEFAULT.labels(labels).labels();
+        }
+
         public Endpoint(Origin origin, EndpointSpec spec) {
-            this(origin, spec, null);
+            this(origin, spec, null, Map.of());
         }
 
         @Override
@@ -144,14 +152,19 @@ public record DesiredNetwork(
      * A service that this node defines in the network.
      *
      * @param aliases its additional DNS names, which can change without recreating the service
+     * @param policy its access rules, which can also change without recreating it; see {@link AppliedPolicies}
      */
-    public record Service(Origin origin, ServiceSpec spec, List<String> aliases) implements Part {
+    public record Service(Origin origin, ServiceSpec spec, List<String> aliases, AccessPolicy policy) implements Part {
         public Service {
             aliases = List.copyOf(aliases);
         }
 
         public Service(Origin origin, ServiceSpec spec) {
-            this(origin, spec, List.of());
+            this(origin, spec, List.of(), AccessPolicy.OPEN);
+        }
+
+        public Service policy(AccessPolicy other) {
+            return new Service(origin, spec, aliases, other);
         }
 
         @Override

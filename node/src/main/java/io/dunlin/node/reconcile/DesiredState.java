@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -231,7 +232,11 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @param gateway whether the endpoint uses the node as its egress gateway, or null to use the network's setting
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
-        var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
+        return attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway, Map.of()));
+    }
+
+    /** Adds an endpoint with all of its settings. */
+    public DesiredState attach(String network, DesiredNetwork.Endpoint attached) {
         return validatedCommand(
                 changed(network, existing -> existing.endpoints(concat(existing.endpoints(), Stream.of(attached)))));
     }
@@ -274,6 +279,24 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 network,
                 existing ->
                         existing.ports(concat(withoutPorts(existing, service).ports(), ports(service, published)))));
+    }
+
+    /**
+     * Records the access policy that a command has given a service, so that the next reload restores the file's.
+     * Does nothing unless the file has rules for the service, because a reload must not remove a command's rules.
+     */
+    public DesiredState restrict(String network, String service, AccessPolicy policy) {
+        if (!offers(network, service)) {
+            return this;
+        }
+        return networks(changed(
+                network,
+                existing -> existing.services(existing.services().stream()
+                        .map(each -> each.name().equalsIgnoreCase(service)
+                                        && !each.policy().isOpen()
+                                ? each.policy(policy)
+                                : each)
+                        .toList())));
     }
 
     /** Returns the desired published ports of a service. */

@@ -48,12 +48,15 @@ final class JoinedNetwork {
     /** The aliases that have been applied, keyed by service name. */
     private final Map<String, List<String>> aliases = new HashMap<>();
 
+    private final AppliedPolicies policies;
+
     private boolean wasRetained;
 
     JoinedNetwork(OverlayNetwork network, ReconcileLoop loop, Consumer<String> log) {
         this.network = network;
         this.loop = loop;
         this.log = log;
+        this.policies = new AppliedPolicies(network, log);
     }
 
     /**
@@ -62,7 +65,7 @@ final class JoinedNetwork {
      *
      * @param isNew selects the desired resources to consider
      * @return the progress of each resource that was started
-     * @throws RejectedStateException if a remote endpoint is invalid, in which case nothing is started
+     * @throws RejectedStateException if a remote endpoint is invalid or a policy is refused, in which case nothing is started
      */
     Map<StateDiff.ResourceId, ReconcileLoop.Progress> create(
             DesiredNetwork desired, Predicate<StateDiff.ResourceId> isNew) {
@@ -71,6 +74,7 @@ final class JoinedNetwork {
         // Add remote endpoints before local ones, so that a workload's first packet can be forwarded.
         addRemotes(desired.remotes().stream().filter(isMissing).toList());
         applyAliases(desired.services());
+        policies.apply(desired.services());
         var progress = new LinkedHashMap<StateDiff.ResourceId, ReconcileLoop.Progress>();
         List<DesiredNetwork.Endpoint> endpoints =
                 desired.endpoints().stream().filter(isMissing).toList();
@@ -231,6 +235,11 @@ final class JoinedNetwork {
         boolean isFirst = !wasRetained;
         wasRetained = true;
         return isFirst;
+    }
+
+    /** Returns the network's access policies, which {@link #create} applies and the caller commits or reverts. */
+    AppliedPolicies policies() {
+        return policies;
     }
 
     OverlayNetwork network() {

@@ -94,6 +94,7 @@ public final class NetworkReconciler {
         List<DesiredNetwork> all = wanted.networks();
         open(all);
         all.forEach(network -> joined(network).create(network, _ -> true));
+        commitPolicies(wanted);
     }
 
     /** Returns the current desired state. */
@@ -196,6 +197,7 @@ public final class NetworkReconciler {
                 progress.putAll(joined(network).create(network, toCreate::contains));
             }
             wanted = after;
+            commitPolicies(after);
             return new Change(diff, progress);
         } catch (RejectedStateException e) {
             rollBack(before, StateDiff.between(after.networks(), before.networks()));
@@ -343,6 +345,10 @@ public final class NetworkReconciler {
         }
     }
 
+    private void commitPolicies(DesiredState state) {
+        state.networks().forEach(network -> joined(network).policies().commit(network.services()));
+    }
+
     private JoinedNetwork joined(DesiredNetwork network) {
         return Objects.requireNonNull(networks.get(network.name()), network.name());
     }
@@ -352,6 +358,7 @@ public final class NetworkReconciler {
      * desired state until the next reload.
      */
     private void rollBack(DesiredState before, StateDiff undo) {
+        networks.values().forEach(network -> network.policies().revert());
         remove(undo);
         Set<StateDiff.ResourceId> toCreate = undo.toCreate();
         var restored = new ArrayList<DesiredNetwork>();
@@ -369,5 +376,6 @@ public final class NetworkReconciler {
             }
         }
         wanted = before.networks(restored);
+        commitPolicies(wanted);
     }
 }

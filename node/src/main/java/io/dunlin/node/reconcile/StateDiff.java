@@ -29,7 +29,9 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
         REMOTE,
         ENDPOINT,
         SERVICE,
-        PORT
+        PORT,
+        /** The access rules of a service. They change in place, so they are a resource of their own. */
+        POLICY
     }
 
     /**
@@ -81,6 +83,10 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
         for (DesiredNetwork network : networks) {
             items.put(ResourceId.of(network), List.of(network.spec(), network.networkOptions()));
             network.parts().forEach(part -> items.put(ResourceId.of(network.name(), part), network.settings(part)));
+            network.services().stream()
+                    .filter(service -> !service.policy().isOpen())
+                    .forEach(service ->
+                            items.put(new ResourceId(Kind.POLICY, network.name(), service.name()), service.policy()));
         }
         return items;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NetworkSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,9 @@ record SwarmServiceMerge(Map<String, List<OfferedService>> services) {
                 .map(each -> lowerCase.apply(each.spec().name()))
                 .collect(Collectors.toSet());
         return concat(
-                offered.stream().map(each -> new DesiredNetwork.Service(Origin.SWARM, each.spec(), each.aliases())),
+                offered.stream()
+                        .map(each -> new DesiredNetwork.Service(
+                                Origin.SWARM, each.spec(), each.aliases(), AccessPolicy.OPEN)),
                 before.stream()
                         .filter(own ->
                                 !own.origin().equals(Origin.SWARM) && !names.contains(lowerCase.apply(own.name())))

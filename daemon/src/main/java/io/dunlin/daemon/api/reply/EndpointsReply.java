@@ -1,11 +1,16 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The reply that lists a node's endpoints, including those that are not attached yet. */
@@ -23,6 +28,7 @@ public record EndpointsReply(List<Endpoint> endpoints) {
      *     {@code pid}, or is the node's own namespace
      * @param madeBy the endpoint's origin: {@code file}, {@code command}, {@code docker} or {@code agent}
      * @param waitsFor the reason why the endpoint is not attached, or null if it is attached
+     * @param labels the endpoint's own labels, without those of its services
      */
     public record Endpoint(
             String network,
@@ -42,8 +48,12 @@ public record EndpointsReply(List<Endpoint> endpoints) {
             String madeBy,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String waitsFor) {
+            String waitsFor,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            Map<String, String> labels) {
         public Endpoint {
+            labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
             addresses = List.copyOf(addresses);
         }
 
@@ -54,20 +64,30 @@ public record EndpointsReply(List<Endpoint> endpoints) {
          */
         public static Endpoint of(
                 String network, DesiredNetwork.Endpoint desired, EndpointSpec spec, @Nullable String waitsFor) {
-            return of(network, spec, desired.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
+            return of(
+                    network,
+                    spec,
+                    desired.origin().equals(Origin.COMMAND) ? "command" : "file",
+                    waitsFor,
+                    desired.labels());
         }
 
         /** Creates the reply entry for a container endpoint that was attached by Docker. */
         public static Endpoint ofDocker(String network, EndpointSpec spec) {
-            return of(network, spec, "docker", null);
+            return of(network, spec, "docker", null, Map.of());
         }
 
         /** Creates the reply entry for the endpoint of a JVM that runs with the agent. */
-        public static Endpoint ofAgent(String network, EndpointSpec spec) {
-            return of(network, spec, "agent", null);
+        public static Endpoint ofAgent(String network, EndpointSpec spec, Map<String, String> labels) {
+            return of(network, spec, "agent", null, labels);
         }
 
-        private static Endpoint of(String network, EndpointSpec spec, String madeBy, @Nullable String waitsFor) {
+        private static Endpoint of(
+                String network,
+                EndpointSpec spec,
+                String madeBy,
+                @Nullable String waitsFor,
+                Map<String, String> labels) {
             return new Endpoint(
                     network,
                     spec.name(),
@@ -77,7 +97,8 @@ public record EndpointsReply(List<Endpoint> endpoints) {
                     spec.place() instanceof EndpointSpec.Place.NamespacePid(long pid) ? (Long) pid : null,
                     spec.service(),
                     madeBy,
-                    waitsFor);
+                    waitsFor,
+                    labels);
         }
     }
 }

@@ -70,7 +70,7 @@ public record NetworksReply(List<Network> networks) {
                     network.underlayMtu(),
                     network.isEncrypted(),
                     network.isInternal(),
-                    false,
+                    network.hasMulticast(),
                     attached.size(),
                     "swarm",
                     new SwarmDetails(

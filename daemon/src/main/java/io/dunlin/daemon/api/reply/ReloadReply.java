@@ -33,7 +33,7 @@ public record ReloadReply(
     /**
      * A network, local endpoint, remote endpoint or service affected by the reload.
      *
-     * @param kind {@code network}, {@code endpoint}, {@code remote} or {@code service}
+     * @param kind {@code network}, {@code endpoint}, {@code remote}, {@code service}, {@code port} or {@code policy}
      * @param why the reason why the resource is still pending, or null if it is not pending
      */
     public record Item(

@@ -48,6 +48,7 @@ public record ServicesReply(List<Service> services) {
      * @param tasks the tasks that the swarm runs for the service, or null if there are none
      * @param id the ID of a swarm service, or null outside a swarm
      * @param networks all networks of a swarm service, starting with {@code network}
+     * @param access the access rules, or null if the service accepts everything
      */
     public record Service(
             String network,
@@ -73,7 +74,10 @@ public record ServicesReply(List<Service> services) {
             Map<String, String> labels,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            List<Network> networks) {
+            List<Network> networks,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            ServiceAccess access) {
         public Service {
             labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
             networks = List.copyOf(networks);
@@ -88,15 +92,19 @@ public record ServicesReply(List<Service> services) {
                 String network,
                 ServiceStatus status,
                 List<PublishedPort> published,
-                Function<BackendStatus, Readiness> readiness) {
-            return of(network, status, published, readiness, null);
+                Function<BackendStatus, Readiness> readiness,
+                @Nullable ServiceAccess access) {
+            return of(network, status, published, readiness, access, null);
         }
 
         /** Creates the reply entry for a swarm service. */
         public static Service of(
-                SwarmService service, List<PublishedPort> published, Function<BackendStatus, Readiness> readiness) {
+                SwarmService service,
+                List<PublishedPort> published,
+                Function<BackendStatus, Readiness> readiness,
+                @Nullable ServiceAccess access) {
             var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
-            return of(service.network(), status, published, readiness, service);
+            return of(service.network(), status, published, readiness, access, service);
         }
 
         private static Service of(
@@ -104,6 +112,7 @@ public record ServicesReply(List<Service> services) {
                 ServiceStatus status,
                 List<PublishedPort> published,
                 Function<BackendStatus, Readiness> readiness,
+                @Nullable ServiceAccess access,
                 @Nullable SwarmService swarm) {
             var spec = status.spec();
             HealthCheck health = spec.health();
@@ -131,7 +140,8 @@ public record ServicesReply(List<Service> services) {
                     swarm == null ? Map.of() : swarm.labels(),
                     swarm == null
                             ? List.of()
-                            : swarm.networks().stream().map(Network::of).toList());
+                            : swarm.networks().stream().map(Network::of).toList(),
+                    access);
         }
     }
 

@@ -4,9 +4,11 @@ import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
 import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.api.spec.Confidential;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.RegistryLogin;
@@ -41,6 +43,8 @@ public final class ServiceRequests {
      *
      * @param publish the host ports to publish, such as {@code 8080:80}
      * @param tasks the specification of the service's swarm tasks, or null if its backends are attached manually
+     * @param allowFrom the access rules, such as {@code api:5432}; without any, the service accepts everything
+     * @param allowMode {@code enforce}, which is the default, or {@code audit}
      */
     @Operation(name = "create-service", kind = COMMAND)
     public record CreateService(
@@ -49,7 +53,9 @@ public final class ServiceRequests {
             List<String> publish,
             @Nullable TaskChange tasks,
             Map<String, String> labels,
-            @Confidential @Nullable RegistryLogin registryAuth)
+            @Confidential @Nullable RegistryLogin registryAuth,
+            List<String> allowFrom,
+            @Nullable String allowMode)
             implements Request<ServicesReply> {
         public static CreateService of(
                 @Nullable String network,
@@ -66,18 +72,21 @@ public final class ServiceRequests {
                     PublishedChange.format(settings.ports().added()),
                     settings.tasks(),
                     settings.labels(),
-                    settings.registryAuth());
+                    settings.registryAuth(),
+                    settings.access().allowFrom(),
+                    settings.access().allowMode());
         }
 
         /** Returns the settings besides the {@link #service} itself. */
         public ServiceChange change() {
             var ports = new PublishedChange(PublishedChange.parse(publish), List.of());
-            return new ServiceChange(ports, tasks, labels, List.of(), registryAuth);
+            return new ServiceChange(
+                    ports, tasks, labels, List.of(), registryAuth, AccessChange.of(allowFrom, allowMode));
         }
     }
 
     /**
-     * Updates a service's published ports, labels or task settings in one step, and returns the service.
+     * Updates a service's published ports, labels, access rules or task settings in one step, and returns the service.
      *
      * @param tasks the update to the task settings, or null for none; swarm only
      * @param rollback whether to roll back to the previous task specification; swarm only
@@ -92,7 +101,8 @@ public final class ServiceRequests {
             boolean rollback,
             Map<String, String> labels,
             List<String> withoutLabels,
-            @Confidential @Nullable RegistryLogin registryAuth)
+            @Confidential @Nullable RegistryLogin registryAuth,
+            @JsonUnwrapped AccessChange access)
             implements Request<ServicesReply> {
         public static UpdateService of(
                 @Nullable String network, String service, PublishedChange ports, @Nullable TaskChange tasks) {
@@ -109,17 +119,19 @@ public final class ServiceRequests {
                     false,
                     change.labels(),
                     change.withoutLabels(),
-                    change.registryAuth());
+                    change.registryAuth(),
+                    change.access());
         }
 
         public static UpdateService rollBack(@Nullable String network, String service) {
-            return new UpdateService(network, service, List.of(), List.of(), null, true, Map.of(), List.of(), null);
+            return new UpdateService(
+                    network, service, List.of(), List.of(), null, true, Map.of(), List.of(), null, AccessChange.NONE);
         }
 
         /** Returns the requested change, apart from the rollback. */
         public ServiceChange change() {
             var ports = new PublishedChange(PublishedChange.parse(publishAdd), PublishedChange.parse(publishRemove));
-            return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth);
+            return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth, access);
         }
     }
 

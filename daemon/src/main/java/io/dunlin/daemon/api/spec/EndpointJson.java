@@ -3,10 +3,13 @@ package io.dunlin.daemon.api.spec;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param pid the ID of a process in the workload's network namespace, as an alternative to {@code namespace}
  * @param gateway whether the workload has external connectivity through its node, or null to inherit the network's
  *     setting
+ * @param labels the labels that access rules can match
  */
 public record EndpointJson(
         @JsonProperty(required = true) String name,
@@ -28,13 +32,19 @@ public record EndpointJson(
         List<String> routes,
         @Nullable Boolean gateway,
         @Nullable String service,
-        @Nullable Integer weight) {
+        @Nullable Integer weight,
+        Map<String, String> labels) {
     /**
      * Returns the JSON representation of an endpoint that has a network device. In-memory endpoints are rejected.
      *
      * @param hasGateway true to enable the gateway, false to inherit the network's setting
      */
     public static EndpointJson of(EndpointSpec spec, boolean hasGateway) {
+        return of(spec, hasGateway, Map.of());
+    }
+
+    /** Like {@link #of(EndpointSpec, boolean)}, for an endpoint with labels. */
+    public static EndpointJson of(EndpointSpec spec, boolean hasGateway, Map<String, String> labels) {
         if (spec.place() instanceof EndpointSpec.Place.InMemory) {
             throw new IllegalArgumentException("endpoint \"" + spec.name()
                     + "\" is in memory: only the program that embeds the node can attach it");
@@ -48,7 +58,8 @@ public record EndpointJson(
                 spec.routes().stream().map(Cidr::toString).toList(),
                 hasGateway ? true : null,
                 spec.service(),
-                spec.weight());
+                spec.weight(),
+                labels);
     }
 
     /**
@@ -66,6 +77,19 @@ public record EndpointJson(
                     routes.stream().map(Cidr::parse).toList(),
                     service,
                     weight == null ? 1 : weight);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    /**
+     * Returns the endpoint as a part of the desired state.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    public DesiredNetwork.Endpoint toDesired() {
+        try {
+            return new DesiredNetwork.Endpoint(Origin.COMMAND, toSpec(), gateway, labels);
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }

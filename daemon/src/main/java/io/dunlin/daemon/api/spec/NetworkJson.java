@@ -115,6 +115,7 @@ public record NetworkJson(
             spec = spec.label(label.getKey(), label.getValue());
         }
         spec = spec.underlayMtu(swarm.underlayMtu());
+        spec = multicast ? spec.multicast() : spec;
         spec = attachable ? spec : spec.notAttachable();
         return swarm.ingress() ? spec.ingress() : spec;
     }

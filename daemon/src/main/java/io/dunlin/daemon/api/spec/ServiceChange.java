@@ -22,23 +22,25 @@ import org.jspecify.annotations.Nullable;
  * @param labels the labels to add or replace
  * @param withoutLabels the keys of the labels to remove
  * @param registryAuth the credentials for pulling the image, or null to keep the stored ones
+ * @param access the change to the access rules
  */
 public record ServiceChange(
         PublishedChange ports,
         @Nullable TaskChange tasks,
         Map<String, String> labels,
         List<String> withoutLabels,
-        @Nullable RegistryLogin registryAuth) {
+        @Nullable RegistryLogin registryAuth,
+        AccessChange access) {
     public static final ServiceChange NONE = of(PublishedChange.NONE, null);
 
     /** Returns a change to the published ports and the task settings only. */
     public static ServiceChange of(PublishedChange ports, @Nullable TaskChange tasks) {
-        return new ServiceChange(ports, tasks, Map.of(), List.of(), null);
+        return new ServiceChange(ports, tasks, Map.of(), List.of(), null, AccessChange.NONE);
     }
 
     /** Returns a copy with other registry credentials. */
     public ServiceChange registryAuth(@Nullable RegistryLogin other) {
-        return new ServiceChange(ports, tasks, labels, withoutLabels, other);
+        return new ServiceChange(ports, tasks, labels, withoutLabels, other, access);
     }
 
     /**
@@ -47,7 +49,8 @@ public record ServiceChange(
      * @throws BadInput if a value is invalid
      */
     public ServiceDefinition create(ServiceDefinition plain) {
-        ServiceDefinition service = plain.published(ports.added());
+        ServiceDefinition service = plain.published(ports.added())
+                .policy(access.applyTo(plain.spec().name(), plain.policy()));
         return withMetadata(tasks == null ? service : with(service, tasks.create()));
     }
 
@@ -57,7 +60,9 @@ public record ServiceChange(
      * @throws BadInput if a value is invalid
      */
     public ServiceDefinition applyTo(ServiceDefinition before) {
-        ServiceDefinition service = before.published(ports.applyTo(before.spec().name(), before.published()));
+        String name = before.spec().name();
+        ServiceDefinition service =
+                before.published(ports.applyTo(name, before.published())).policy(access.applyTo(name, before.policy()));
         try {
             return withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks));
         } catch (IllegalArgumentException e) {

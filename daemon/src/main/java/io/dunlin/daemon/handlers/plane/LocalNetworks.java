@@ -8,9 +8,11 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.reconcile.StateDiff;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,9 +54,14 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
      *     network's setting
      */
     public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
+        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec, gateway, Map.of()));
+    }
+
+    /** Like {@link #attach(String, EndpointSpec, Boolean)}, for an endpoint with all of its settings. */
+    public void attach(String network, DesiredNetwork.Endpoint endpoint) throws IOException {
         reconciler.applyCommand(
-                desired -> joinPolicy.joinedNetwork(desired, network).attach(network, spec, gateway),
-                desired -> joinPolicy.left(desired.detach(network, spec.name()), network));
+                desired -> joinPolicy.joinedNetwork(desired, network).attach(network, endpoint),
+                desired -> joinPolicy.left(desired.detach(network, endpoint.name()), network));
     }
 
     /** Removes an endpoint from the desired state. */

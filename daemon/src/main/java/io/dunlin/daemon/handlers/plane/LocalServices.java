@@ -1,8 +1,10 @@
 package io.dunlin.daemon.handlers.plane;
 
+import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
@@ -72,7 +74,25 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
                 networkName,
                 status,
                 withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)),
-                network.services().readiness(service));
+                network.services().readiness(service),
+                access(service, network.policies().get(service), List.of(networkName)));
+    }
+
+    /** Describes a service's policy with this node's packet counts in the given networks, or returns null if it is open. */
+    @Nullable
+    ServiceAccess access(String service, AccessPolicy policy, List<String> networks) {
+        if (policy.isOpen()) {
+            return null;
+        }
+        long denied = 0;
+        long audited = 0;
+        for (OverlayNetwork network : node.networks()) {
+            if (networks.stream().anyMatch(network.spec().name()::equalsIgnoreCase)) {
+                denied += network.policies().denied(service);
+                audited += network.policies().audited(service);
+            }
+        }
+        return ServiceAccess.of(policy, denied, audited);
     }
 
     /** Returns the readiness of a service's backends, which this node knows only in the networks that it has joined. */

@@ -2,9 +2,11 @@ package io.dunlin.daemon.handlers.plane;
 
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;
@@ -75,7 +77,9 @@ public record StandaloneControlPlane(
                     .offer(networkName, spec, published); // Validates the change before anything is created.
         }
         PublishedPort.check(spec, published);
-        OverlayService created = overlay.service(spec);
+        AccessPolicy policy = settings.access().applyTo(spec.name(), AccessPolicy.OPEN);
+        // A request without rules must not remove those that another node has set for the same service.
+        OverlayService created = policy.isOpen() ? overlay.service(spec) : overlay.service(spec.policy(policy));
         if (isReconciled) {
             reconciler.applyCommand(
                     desired -> desired.offer(networkName, spec, published),
@@ -96,6 +100,15 @@ public record StandaloneControlPlane(
         List<PublishedPort> after = change.ports().applyTo(spec.name(), before);
         PublishedPort.check(spec, after);
         if (!after.equals(before)) {
+            var _ = reconciler
+                    .wanted()
+                    .publish(networkName, spec.name(), after); // Validates before anything is changed.
+        }
+        // The rules come first, so that a new port is never open to clients that they exclude.
+        if (!change.access().equals(AccessChange.NONE)) {
+            changeAccess(overlay, spec.name(), change.access());
+        }
+        if (!after.equals(before)) {
             reconciler.applyCommand(
                     desired -> desired.publish(networkName, spec.name(), after),
                     desired -> desired.publish(networkName, spec.name(), before));
@@ -103,7 +116,16 @@ public record StandaloneControlPlane(
         return localServices.describe(overlay, spec.name());
     }
 
-    /** Stops announcing a service. The service continues to exist if another node announces it. */
+    /** Changes a service's rules for the whole cluster. The reconciler's lock keeps concurrent requests from losing a change. */
+    private void changeAccess(OverlayNetwork overlay, String service, AccessChange change) {
+        synchronized (reconciler) {
+            AccessPolicy policy = change.applyTo(service, overlay.policies().get(service));
+            overlay.policies().set(service, policy);
+            var _ = reconciler.change(desired -> desired.restrict(overlay.spec().name(), service, policy));
+        }
+    }
+
+    /** Stops announcing a service. The service and its access rules continue to exist if another node announces it. */
     @Override
     public ServicesReply.Service removeService(@Nullable String network, String name) {
         OverlayNetwork overlay = localServices.network(network);
@@ -116,6 +138,9 @@ public record StandaloneControlPlane(
         own.close();
         if (reconciler.wanted().offers(networkName, name)) {
             var _ = reconciler.change(desired -> desired.withdraw(networkName, name));
+        }
+        if (before.nodes().stream().allMatch(localServices.node().name()::equals)) {
+            overlay.policies().set(name, AccessPolicy.OPEN);
         }
         return before;
     }

@@ -113,9 +113,12 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     }
 
     private ServicesReply.Service describe(SwarmService service, List<PublishedPort> published) {
+        List<String> networks =
+                service.networks().stream().map(SwarmService.Network::name).toList();
         return ServicesReply.Service.of(
                 service,
                 published,
-                localServices.readiness(service.network(), service.spec().name()));
+                localServices.readiness(service.network(), service.spec().name()),
+                localServices.access(service.spec().name(), service.policy(), networks));
     }
 }

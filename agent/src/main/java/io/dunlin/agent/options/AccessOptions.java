@@ -1,0 +1,53 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.daemon.config.AccessMode;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
+import io.dunlin.node.EndpointOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The options that say who may call the JVM, and how it appears to the servers that it calls.
+ *
+ * @param policy the access rules of the JVM's service. {@link AccessPolicy#OPEN} leaves the service's rules as they are
+ * @param labels the labels of the JVM's endpoint
+ */
+public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
+    /**
+     * Parses the options {@code allow-from}, {@code allow-mode} and {@code label}.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    static AccessOptions parse(OptionValues values) {
+        return new AccessOptions(policy(values), labels(values));
+    }
+
+    private static AccessPolicy policy(OptionValues values) {
+        List<AccessRule> rules = values.all(Option.ALLOW_FROM, AccessRule::parse);
+        Optional<AccessMode> mode = values.one(Option.ALLOW_MODE, AccessMode::parse);
+        if (rules.isEmpty() && mode.isPresent()) {
+            throw new BadInput(values.source(Option.ALLOW_MODE) + " has no effect without rules: add allow-from=RULE");
+        }
+        try {
+            return mode.orElse(AccessMode.ENFORCE).policy(rules);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(values.source(Option.ALLOW_FROM) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Map<String, String> labels(OptionValues values) {
+        var labels = new HashMap<String, String>();
+        for (String[] pair : values.all(Option.LABEL, text -> text.split("=", 2))) {
+            labels.put(pair[0], pair.length == 1 ? "" : pair[1]);
+        }
+        try {
+            return EndpointOptions.DEFAULT.labels(labels).labels();
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(values.source(Option.LABEL) + ": " + e.getMessage(), e);
+        }
+    }
+}

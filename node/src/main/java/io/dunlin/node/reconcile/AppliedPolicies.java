@@ -1,0 +1,116 @@
+package io.dunlin.node.reconcile;
+
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.OverlayNetwork;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Applies the access policies of a network's desired services. Only one thread at a time may use it.
+ *
+ * <p>A policy is shared by all nodes, and the latest write wins. This class therefore writes only what has changed in the
+ * desired state. In particular, a definition without rules does not remove the rules that another node has set. The
+ * policies of a swarm's services come from its managers, and are left alone.
+ */
+final class AppliedPolicies {
+    private final OverlayNetwork network;
+    private final Consumer<String> log;
+
+    /** The policies with rules that this node has set, by the service's name in lower case. */
+    private final Map<String, AccessPolicy> applied = new HashMap<>();
+
+    /** The policies that were in force before the current change replaced them. */
+    private final Map<String, AccessPolicy> replaced = new HashMap<>();
+
+    AppliedPolicies(OverlayNetwork network, Consumer<String> log) {
+        this.network = network;
+        this.log = log;
+    }
+
+    /**
+     * Sets the new and changed policies. Call this before endpoints are attached, so that a backend is guarded from its
+     * first packet, and follow it with {@link #commit} or {@link #revert}.
+     *
+     * @throws RejectedStateException if a policy is refused
+     */
+    void apply(List<DesiredNetwork.Service> services) {
+        byName(services).forEach((name, service) -> {
+            if (!service.policy().isOpen() && !service.policy().equals(applied.get(name))) {
+                AccessPolicy previous = network.policies().get(name);
+                try {
+                    set(name, service.policy());
+                } catch (IllegalArgumentException | IllegalStateException e) {
+                    throw new RejectedStateException(service.errorPrefix() + e.getMessage(), e);
+                }
+                replaced.putIfAbsent(name, previous);
+            }
+        });
+    }
+
+    /**
+     * Completes a change that has been accepted, and removes the rules that it dropped. Removing them only now means
+     * that a rejected change never opens a service. A removed service keeps its rules while other nodes announce it.
+     */
+    void commit(List<DesiredNetwork.Service> services) {
+        Map<String, DesiredNetwork.Service> desired = byName(services);
+        for (String name : applied.keySet()) {
+            DesiredNetwork.Service service = desired.get(name);
+            boolean isDropped = service == null
+                    ? !isAnnounced(name)
+                    : service.policy().isOpen() && !service.origin().equals(Origin.SWARM);
+            if (isDropped) {
+                setOrLog(name, AccessPolicy.OPEN);
+            }
+        }
+        replaced.clear();
+        applied.clear();
+        desired.forEach((name, service) -> applied.put(name, service.policy()));
+        applied.values().removeIf(AccessPolicy::isOpen);
+    }
+
+    /** Restores the policies that a rejected change has replaced, which other nodes may have set. */
+    void revert() {
+        replaced.forEach(this::setOrLog);
+        replaced.clear();
+    }
+
+    private static Map<String, DesiredNetwork.Service> byName(List<DesiredNetwork.Service> services) {
+        var byName = new TreeMap<String, DesiredNetwork.Service>();
+        services.forEach(service -> byName.put(service.name().toLowerCase(Locale.ROOT), service));
+        return byName;
+    }
+
+    private boolean isAnnounced(String service) {
+        return network.services()
+                .status(service)
+                .filter(status -> !status.nodes().isEmpty())
+                .isPresent();
+    }
+
+    private void set(String service, AccessPolicy policy) {
+        network.policies().set(service, policy);
+        log.accept("service " + service + ": " + summary(policy));
+    }
+
+    private void setOrLog(String service, AccessPolicy policy) {
+        try {
+            set(service, policy);
+        } catch (IllegalStateException e) {
+            log.accept("service " + service + " keeps its access rules: " + e.getMessage());
+        }
+    }
+
+    private static String summary(AccessPolicy policy) {
+        int count = policy.rules().size();
+        if (count == 0) {
+            return "no access rules";
+        }
+        return count
+                + (count == 1 ? " access rule, " : " access rules, ")
+                + (policy.isAudit() ? "audited" : "enforced");
+    }
+}
