@@ -109,6 +109,15 @@ paths:
       responses:
         '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/Netcheck'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /whois:
+    get:
+      summary: "Returns the endpoint that has an overlay address, or the reason why there is none"
+      parameters:
+        - {name: address, in: query, required: true, schema: {type: string}, description: An IP address. A port after it is ignored}
+        - {name: network, in: query, schema: {type: string}, description: "Default: the network whose subnets contain the address"}
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/Whois'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /keys:
     get:
       summary: "Returns the state of key rotation for encrypted networks"
@@ -729,6 +738,22 @@ components:
         fault: {type: boolean, description: Whether the condition prevents traffic}
         what: {type: string}
         remedy: {type: string}
+    Whois:
+      type: object
+      properties:
+        address: {type: string}
+        caller: {$ref: '#/components/schemas/Caller'}
+        reason: {type: string, description: Present instead of caller if the address is not that of a workload}
+    Caller:
+      type: object
+      properties:
+        endpoint: {type: string}
+        node: {type: string, description: Empty for a static remote}
+        network: {type: string}
+        services: {type: array, items: {type: string}}
+        labels: {$ref: '#/components/schemas/Labels'}
+        addresses: {type: array, items: {type: string}}
+        encrypted: {type: boolean}
     Labels: {type: object, additionalProperties: {type: string}}
     Swarm:
       type: object

@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
             CaptureCommand.class,
             PingCommand.class,
             NetcheckCommand.class,
+            WhoisCommand.class,
             KeysCommand.class,
             InfoCommand.class,
             DemoCommand.class,

@@ -2,6 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.request.CallerRequests.Whois;
 import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
 import io.dunlin.daemon.api.request.ConfigRequests.CreateConfig;
 import io.dunlin.daemon.api.request.ConfigRequests.ListConfigs;
@@ -132,6 +133,7 @@ public final class Routes {
             var paths = new PathHandler(node, System.getenv());
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
+            routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
             routes.addAll(networkResources(plane, networks, services));
             swarm.ifPresent(control -> routes.addAll(swarmResources(control::swarm, node.health()::problems)));
             return routes;

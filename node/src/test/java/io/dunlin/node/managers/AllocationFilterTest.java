@@ -103,6 +103,15 @@ class AllocationFilterTest {
     }
 
     @Test
+    void anEndpointKeepsItsLabelsWhenAnUnauthorizedServiceIsRemoved() {
+        var labeled = new EndpointRecord(VNI, 0, List.of(ADDRESS)).withLabels(Map.of("team", "ops"));
+        allocateTo("a");
+        hear(new RowChange.Added(row("a", 1, labeled.withServices(ServiceRole.of("admin", 1), List.of()))));
+
+        assertThat(known()).extracting(Claim::endpoint).containsExactly(labeled);
+    }
+
+    @Test
     void anAnnouncementIsAcceptedWhenItsAllocationArrivesAndIsNotReported() {
         hear(new RowChange.Added(claim("a", ADDRESS)));
         advance(GRACE - 1);

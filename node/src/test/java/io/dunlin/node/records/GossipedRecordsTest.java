@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -216,6 +217,34 @@ class GossipedRecordsTest {
         assertThat(EndpointRecord.decode(
                         bytes("06" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + "cafe")))
                 .contains(ENDPOINT_RECORD);
+    }
+
+    @Test
+    void labelsAreAppendedToTheFieldsOfVersion4() {
+        String labels = "02" + "0161" + "00" + "047465616d" + "036f7073";
+        Map<String, String> values = Map.of("team", "ops", "a", "");
+        String plain = "05" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000";
+        String container = "05" + CONTAINER.substring(2) + "0000";
+        Map.of(plain + labels, ENDPOINT_RECORD, container + labels, CONTAINER_RECORD)
+                .forEach((hex, record) -> {
+                    assertThat(record.withLabels(values).encode()).isEqualTo(bytes(hex));
+                    assertThat(EndpointRecord.decode(bytes(hex))).contains(record.withLabels(values));
+                    for (int length = 0; length < hex.length(); length += 2) {
+                        assertThat(EndpointRecord.decode(bytes(hex.substring(0, length))))
+                                .isEmpty();
+                    }
+                });
+        String longValue = "ff" + "78".repeat(255);
+        for (String invalid : List.of(
+                labels + "00", // a trailing byte
+                "02" + "016100" + "016100", // the same key twice
+                "01" + "00" + "00", // an empty key
+                "01" + "0161" + "010a", // a line break
+                "03" + "0161" + longValue + "0162" + longValue + "016300")) { // 513 bytes
+            assertThat(EndpointRecord.decode(bytes(plain + invalid)))
+                    .as(invalid)
+                    .isEmpty();
+        }
     }
 
     /** Version 3 ends before the last field, so its readers see the states 2 (unhealthy) and 0 (healthy). */
