@@ -81,6 +81,12 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
         return new Host(this, name, address, inside(name), true);
     }
 
+    /** Returns a namespace that has no underlay, in which to run the workload of a TUN endpoint as an ordinary user. */
+    public synchronized Host workloadHost(String name) {
+        namespaces().namespace(name);
+        return new Host(this, name, "", inside(name), true);
+    }
+
     /** Skips the test unless network namespaces and the given programs are available. */
     public static void assumeNamespaces(String... programs) {
         Optional<String> obstacle = NamespaceLab.obstacle(programs);
