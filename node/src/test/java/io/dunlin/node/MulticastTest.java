@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -197,6 +198,35 @@ class MulticastTest {
 
         assertThat(far.groups().joined()).containsExactly(IpAddress.parse(GROUP));
         assertReceived(send(sender, GROUP, 1), far);
+    }
+
+    @Test
+    void accessRulesApplyToEachMemberAndDenialsAreNotAnswered() throws Exception {
+        two.policies().set("db", AccessPolicy.allowFrom("endpoint=sender:1/udp"));
+        Endpoint guarded = two.attach(endpoint("guarded", 7).service("db"));
+        guarded.groups().join(IpAddress.parse(GROUP));
+        far.groups().join(IpAddress.parse(GROUP));
+        awaitVteps(one, GROUP, 1);
+
+        assertReceived(send(sender, GROUP, 2), far);
+        assertReceived(send(near, GROUP, 1), far);
+        assertReceived(send(farther, GROUP, 1), far);
+        assertReceived(send(sender, GROUP, 1), far, guarded);
+
+        assertThat(drops(2, DropReason.DENIED)).isEqualTo(3);
+        assertNothingMore(sender, near, farther);
+    }
+
+    @Test
+    void aTraceShowsHowManyCopiesWereMade() throws Exception {
+        var lines = new CopyOnWriteArrayList<String>();
+        nodes.getFirst().trace(100, lines::add);
+
+        assertReceived(send(sender, "224.0.0.251", 1), near);
+
+        await(
+                lines::toString,
+                () -> lines.stream().anyMatch(line -> line.endsWith("copied for 1 local endpoint(s) and 2 VTEP(s)")));
     }
 
     @Test

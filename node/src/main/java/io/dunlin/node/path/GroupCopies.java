@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * whenever it is full. A copy for a VTEP is an ordinary VXLAN packet with the group's MAC address, so {@link Egress}
  * encrypts and relays it like any other.
  *
- * <p>Confined to the worker's thread. Allocates only when it first sees a network with a larger MTU than before.
+ * <p>Confined to the worker's thread. Allocates only for a trace, and when it first sees a network with a larger MTU than before.
  */
 final class GroupCopies {
     private static final int SLOTS = 64;
@@ -44,10 +44,15 @@ final class GroupCopies {
     // The batch that is being processed.
     private PacketBatch batch = copies;
     private ForwardingTable table = ForwardingTable.empty();
+    private @Nullable PacketTrace trace;
     private long nowNanos;
 
     // The current run: packets that have the same sender and receivers, and wait to be copied.
     private final int[] run = new int[MAX_RUN];
+
+    /** The number of local members that each packet of the run has been copied for. */
+    private final int[] delivered = new int[MAX_RUN];
+
     private int runLength;
     private ForwardingTable.@Nullable Network network;
     private @Nullable Receivers receivers;
@@ -62,9 +67,10 @@ final class GroupCopies {
     }
 
     /** Starts a batch, and forgets whatever a failure kept from being sent. */
-    void begin(PacketBatch batch, ForwardingTable table, long nowNanos) {
+    void begin(PacketBatch batch, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         this.batch = batch;
         this.table = table;
+        this.trace = trace;
         this.nowNanos = nowNanos;
         runLength = 0;
         egress.clear(copies);
@@ -88,6 +94,7 @@ final class GroupCopies {
         } else {
             Segmenter.completeChecksum(batch, index);
         }
+        delivered[runLength] = 0;
         run[runLength++] = index;
     }
 
@@ -117,37 +124,47 @@ final class GroupCopies {
             GroupMember member = receivers.member(m);
             // The sender's own stack loops the packet back, if the socket asks for that.
             for (int r = 0; r < runLength && !member.equals(sender); r++) {
-                copyToMember(run[r], member, network.vni().value());
+                delivered[r] += copyToMember(run[r], member, network.vni().value()) ? 1 : 0;
             }
         }
+        int vteps = 0;
         for (int v = 0; v < receivers.vteps() && sender != null; v++) {
             IpAddress vtep = receivers.vtep(v);
             // Any node can announce a group. Only one with an accepted endpoint in the network may receive it.
             if (table.isVtep(network.vni().value(), vtep.high(), vtep.low())) {
+                vteps++;
                 mtus.select(vtep, network);
                 for (int r = 0; r < runLength; r++) {
                     copyToVtep(run[r], vtep, network);
                 }
             }
         }
+        for (int r = 0; r < runLength && trace != null; r++) {
+            trace.copied(run[r], delivered[r], vteps);
+        }
         runLength = 0;
     }
 
-    private void copyToMember(int index, GroupMember member, int vni) {
+    /** Copies a packet for a local member, and returns false if the member cannot or may not receive it. */
+    private boolean copyToMember(int index, GroupMember member, int vni) {
         IpAddress address = member.address(isIpv4(index));
         if (address == null) {
-            return;
+            return false;
         }
         if (services.isolation().contains(vni, address.high(), address.low())) {
             counters.drop(DropReason.ISOLATED);
-            return;
+            return false;
         }
         if (!services.policy().admitsCopy(batch, index, vni, address.high(), address.low(), nowNanos)) {
-            return;
+            if (trace != null) {
+                trace.checked(index, "no rule allows a copy for " + member);
+            }
+            return false;
         }
         for (int k = 0; k < batch.segments(index); k++) {
             egress.toDevice(copy(index, k), member.route());
         }
+        return true;
     }
 
     private void copyToVtep(int index, IpAddress vtep, ForwardingTable.Network network) {

@@ -90,7 +90,7 @@ public final class MulticastStage {
         if (sender == null || network == null) {
             return;
         }
-        copies.begin(batch, table, now);
+        copies.begin(batch, table, trace, now);
         for (int i = first; i < batch.count(); i = next(batch, i + 1)) {
             if (revive(batch, i, network, table)) {
                 finish(batch, egress, i, send(batch, i, sender, network, now));
@@ -111,7 +111,7 @@ public final class MulticastStage {
         if (first == batch.count()) {
             return;
         }
-        copies.begin(batch, table, now);
+        copies.begin(batch, table, trace, now);
         for (int i = first; i < batch.count(); i = next(batch, i + 1)) {
             ForwardingTable.Network network = decap.network(i);
             if (groups.covers(network.vni().value()) && revive(batch, i, network, table)) {
