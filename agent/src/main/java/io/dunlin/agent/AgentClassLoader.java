@@ -10,6 +10,7 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
 import java.lang.reflect.InvocationTargetException;
+import java.net.InetAddress;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,9 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -63,7 +66,8 @@ public final class AgentClassLoader extends ClassLoader {
         }
     }
 
-    /** Loads the agent and runs its launcher. */
+    /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
+    @SuppressWarnings("unchecked") // the launcher's declared return type
     public static void launch(String options, Instrumentation instrumentation) throws Throwable {
         var loader = new AgentClassLoader(
                 AgentClassLoader.class.getProtectionDomain().getCodeSource().getLocation());
@@ -71,9 +75,10 @@ public final class AgentClassLoader extends ClassLoader {
         Configuration resolved = ModuleLayer.boot().configuration().resolve(module, ModuleFinder.of(), Set.of(MODULE));
         ModuleLayer.boot().defineModules(resolved, module);
         try {
-            loader.loadClass("io.dunlin.agent.launch.Launcher")
+            Object callers = loader.loadClass("io.dunlin.agent.launch.Launcher")
                     .getMethod("launch", String.class, Instrumentation.class)
                     .invoke(null, options, instrumentation);
+            AgentCaller.install((BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>>) callers);
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }

@@ -1,5 +1,5 @@
 /**
- * The entry point of the Java agent. Only this package is on the class path of the application. Its subpackages, the
+ * The entry point of the Java agent, and its only API, {@link io.dunlin.agent.AgentCaller}. Only this package is on the class path of the application. Its subpackages, the
  * node and all libraries are loaded by {@link io.dunlin.agent.AgentClassLoader}.
  */
 @NullMarked

@@ -194,6 +194,8 @@ class IdentitiesPropertyTest {
                     var labels = new HashMap<>(record.labels());
                     labels.putAll(serviceLabels.getOrDefault(record.services().getFirst(), Map.of()));
                     assertThat(identity.labels()).isEqualTo(labels);
+                    assertThat(identity.labelPairs())
+                            .containsExactly("mac=" + record.mac(), "tier=" + labels.get("tier"));
                     assertThat(identity.services()).isEqualTo(record.services());
                     assertThat(identity).isSameAs(instances.computeIfAbsent(record.mac(), _ -> identity));
                 } else {

@@ -15,7 +15,9 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 
 /**
  * Puts the JVM on the overlay before {@code main} runs, and takes it off when it exits.
@@ -63,13 +66,14 @@ public final class Launcher {
         this.instrumentation = instrumentation;
     }
 
-    /** Returns when the application can start. Otherwise, prints one message and exits. */
-    public static void launch(String flag, Instrumentation instrumentation) {
+    /** Returns the {@link CallerLookup} when the application can start. Otherwise, prints one message and exits. */
+    public static BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>> launch(
+            String flag, Instrumentation instrumentation) {
         PremainExit.install(instrumentation);
         try {
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
-            new Launcher(instrumentation).start(options);
+            return new Launcher(instrumentation).start(options);
         } catch (ExecutionException
                 | IOException
                 | InterruptedException
@@ -77,10 +81,11 @@ public final class Launcher {
                 | LinkageError
                 | OutOfMemoryError e) {
             exit(e);
+            throw new AssertionError("System.exit returned", e);
         }
     }
 
-    private void start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
+    private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
         var jvm = new JvmAccess(instrumentation);
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
@@ -111,6 +116,7 @@ public final class Launcher {
         System.gc();
         heap.get().ifPresent(this::trimAfterStart);
         Console.notice(node.summary());
+        return new CallerLookup(node.network(), overlay.addresses());
     }
 
     /** Links the native functions that the node will need, which takes long enough to deserve another processor. */

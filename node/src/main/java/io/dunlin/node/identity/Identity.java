@@ -17,7 +17,7 @@ public final class Identity {
     private final String lowerCaseEndpoint;
     private final String node;
     private final List<String> services;
-    private final Map<String, String> labels;
+    private final LabelSet labels;
     private final boolean isIngress;
 
     /** Wrapped in advance, so that a lookup allocates nothing. */
@@ -27,22 +27,21 @@ public final class Identity {
             String endpoint,
             String node,
             List<String> services,
-            Map<String, String> labels,
+            LabelSet labels,
             boolean isIngress,
             Optional<Caller> caller) {
         this.endpoint = endpoint;
         this.lowerCaseEndpoint = endpoint.toLowerCase(Locale.ROOT);
         this.node = node;
         this.services = List.copyOf(services);
-        this.labels = Map.copyOf(labels);
+        this.labels = labels;
         this.isIngress = isIngress;
         this.caller = caller;
     }
 
     /** Returns the identity of a workload. */
-    static Identity of(Caller caller) {
-        return new Identity(
-                caller.endpoint(), caller.node(), caller.services(), caller.labels(), false, Optional.of(caller));
+    static Identity of(Caller caller, LabelSet labels) {
+        return new Identity(caller.endpoint(), caller.node(), caller.services(), labels, false, Optional.of(caller));
     }
 
     /**
@@ -51,12 +50,12 @@ public final class Identity {
      * @param services the services' names in lower case
      */
     public static Identity of(String endpoint, String node, List<String> services, Map<String, String> labels) {
-        return new Identity(endpoint, node, services, labels, false, Optional.empty());
+        return new Identity(endpoint, node, services, LabelSet.of(labels), false, Optional.empty());
     }
 
     /** Returns the identity of an ingress endpoint, which has neither services nor labels. */
     public static Identity ofIngress(String endpoint, String node) {
-        return new Identity(endpoint, node, List.of(), Map.of(), true, Optional.empty());
+        return new Identity(endpoint, node, List.of(), LabelSet.EMPTY, true, Optional.empty());
     }
 
     /** Returns the endpoint's name, as it was given. */
@@ -81,7 +80,12 @@ public final class Identity {
 
     /** Returns the endpoint's own labels, overridden by those of its services. */
     public Map<String, String> labels() {
-        return labels;
+        return labels.map();
+    }
+
+    /** Returns the {@link #labels} as {@code key=value}, which is how rules name them. */
+    public List<String> labelPairs() {
+        return labels.pairs();
     }
 
     /** Returns whether this is a node's ingress endpoint, which connects on behalf of clients of published ports. */

@@ -27,7 +27,7 @@ final class NetworkIdentities {
     /** The local and static endpoints, which take precedence over gossiped ones. */
     private final Map<IpAddress, Claim> own = new HashMap<>();
 
-    private final Map<String, Map<String, String>> labelsByService = new HashMap<>();
+    private final Map<String, LabelSet> labelsByService = new HashMap<>();
 
     /** This network's part of the table, which cannot be iterated by network. */
     private final Map<IpAddress, Identity> published = new HashMap<>();
@@ -62,9 +62,8 @@ final class NetworkIdentities {
 
     void setLabels(String service, Map<String, String> labels) {
         String name = service.toLowerCase(Locale.ROOT);
-        Map<String, String> copy = Map.copyOf(labels);
-        if (!copy.equals(labelsByService.getOrDefault(name, Map.of()))) {
-            labelsByService.compute(name, (_, _) -> copy.isEmpty() ? null : copy);
+        if (!labels.equals(labelsByService.getOrDefault(name, LabelSet.EMPTY).map())) {
+            labelsByService.compute(name, (_, _) -> labels.isEmpty() ? null : LabelSet.of(labels));
             relabeled.add(name);
         }
     }
@@ -143,25 +142,11 @@ final class NetworkIdentities {
                 .toList();
         List<IpAddress> assignable =
                 endpoint.addresses().stream().filter(addresses::admits).toList();
-        return Identity.of(
-                callers.create(name, claim.owner(), services, labelsOf(endpoint.labels(), services), assignable));
-    }
-
-    /**
-     * Merges the labels. Those of a service override the endpoint's own, and those of an earlier service override those
-     * of a later one. In the common case of a single source, all backends share that source's map.
-     */
-    private Map<String, String> labelsOf(Map<String, String> ownLabels, List<String> services) {
-        Map<String, String> merged = ownLabels;
+        // The labels of a service override the endpoint's own, and those of an earlier service those of a later one.
+        LabelSet labels = LabelSet.of(endpoint.labels());
         for (String service : services.reversed()) {
-            Map<String, String> inherited = labelsByService.getOrDefault(service, Map.of());
-            if (merged.isEmpty()) {
-                merged = inherited;
-            } else if (!inherited.isEmpty()) {
-                merged = new HashMap<>(merged);
-                merged.putAll(inherited);
-            }
+            labels = labels.overriddenBy(labelsByService.getOrDefault(service, LabelSet.EMPTY));
         }
-        return merged;
+        return Identity.of(callers.create(name, claim.owner(), services, labels.map(), assignable), labels);
     }
 }
