@@ -26,15 +26,6 @@ final class NodeSockets {
         this.hosts = new SocketHosts(node.nanoClock(), node.entropy(), node.bufferBudget());
     }
 
-    SocketHost open(OverlayNetwork network, EndpointSpec spec, EndpointOptions options, MemoryDevice device) {
-        return hosts.open(
-                spec.name(),
-                device,
-                spec.addresses(),
-                new EndpointNames(network, spec.name()),
-                new EndpointRoutes(network, options));
-    }
-
     SocketHost open(
             OverlayNetwork network,
             EndpointSpec spec,

@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the interface {@code dunlin0} to {@link NetworkInterface}. Cluster software chooses the address that it
- * advertises from the list of interfaces, and would otherwise use the underlay without saying so. The node sees only
+ * advertises from the list of interfaces, and would otherwise use the underlay without saying so. The node lists only
  * the host's interfaces.
+ *
+ * <p>In a network with multicast, the application's list has only {@code dunlin0} and loopback, as in a container. Coming
+ * first is not enough there: JGroups prefers {@code eth0}, and otherwise takes any private address from a hash set, so
+ * members would silently form their cluster on the underlay. The host's interfaces can still be found by name, index or
+ * address.
  */
 final class InterfacePatches implements PatchGroup {
     private static final String NAME = "dunlin0";
@@ -76,13 +81,23 @@ final class InterfacePatches implements PatchGroup {
         List<InetAddress> own = Collections.list(added.getInetAddresses());
         InetAddress first = overlay.addresses().getFirst().address();
         return Map.ofEntries(
-                Map.entry(ENUMERATION, values -> Caller.isAgent() ? null : prepend(added, (Enumeration<?>) values[0])),
+                Map.entry(
+                        ENUMERATION,
+                        values -> Caller.isAgent()
+                                ? null
+                                : Collections.enumeration(listing(
+                                                added,
+                                                Collections.list((Enumeration<?>) values[0]).stream(),
+                                                hasMulticast)
+                                        .toList())),
                 Map.entry(
                         STREAM,
-                        values -> Caller.isAgent() ? null : Stream.concat(Stream.of(added), (Stream<?>) values[0])),
+                        values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hasMulticast)),
                 Map.entry(BY_NAME, finding(added, List.of(NAME))),
                 Map.entry(BY_INDEX, finding(added, List.of(INDEX))),
-                Map.entry(BY_ADDRESS, finding(added, own)),
+                // MulticastSocket.setInterface needs this in the agent's own sockets, and no underlay has these
+                // addresses.
+                Map.entry(BY_ADDRESS, values -> values[0] != null && own.contains(values[0]) ? added : null),
                 Map.entry(UP, answering(true)),
                 Map.entry(LOOPBACK, answering(false)),
                 Map.entry(POINT_TO_POINT, answering(false)),
@@ -99,10 +114,12 @@ final class InterfacePatches implements PatchGroup {
         return values -> isOverlay((NetworkInterface) values[0]) ? answer : null;
     }
 
-    private static Enumeration<?> prepend(NetworkInterface added, Enumeration<?> host) {
-        List<Object> all = new ArrayList<>(Collections.list(host));
-        all.addFirst(added);
-        return Collections.enumeration(all);
+    private static Stream<NetworkInterface> listing(NetworkInterface added, Stream<?> host, boolean hidesHost) {
+        return Stream.concat(
+                Stream.of(added),
+                host.map(NetworkInterface.class::cast)
+                        .filter(device ->
+                                !hidesHost || device.inetAddresses().anyMatch(InetAddress::isLoopbackAddress)));
     }
 
     /**
