@@ -62,7 +62,7 @@ final class ReplaySocket implements UdpBatchSocket {
     @Override
     public int receive(PacketBatch batch) {
         for (int i = 0; i < waiting; i++) {
-            int bytes = i < written ? HEADERS : datagrams.length;
+            int bytes = i < written ? Math.min(HEADERS, datagrams.length) : datagrams.length;
             batch.memory().put(batch.nextStart(), datagrams, 0, bytes);
             written = Math.max(written, i + 1);
             batch.append(datagrams.length, size);

@@ -72,10 +72,7 @@ final class CompiledRules {
             rule = find(endpoints.get(source.lowerCaseEndpoint()), target);
         }
         if (rule == null && !labels.isEmpty()) {
-            rule = findAny(
-                    labels,
-                    source.labels().entrySet().stream().map(Object::toString).toList(),
-                    target);
+            rule = findAny(labels, source.labelPairs(), target);
         }
         return rule != null ? rule : subnets.find(high, low, target);
     }

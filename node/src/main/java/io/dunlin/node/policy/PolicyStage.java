@@ -173,7 +173,7 @@ public final class PolicyStage {
                 verdict = Verdict.REPLY;
             } else {
                 verdict = findRule(rules, table) != null ? Verdict.ALLOWED : withoutRule(rules);
-                if (table != null && verdict != Verdict.DENIED) {
+                if (verdict != Verdict.DENIED) {
                     recordAccepted(guard);
                 }
             }
@@ -266,8 +266,12 @@ public final class PolicyStage {
     }
 
     private void recordAccepted(Guard guard) {
-        if (packet.kind == Kind.DATAGRAM && stateOf(guard) != FlowState.accepted(now)) {
-            store(guard, ports, FlowState.accepted(now));
+        if (packet.kind == Kind.DATAGRAM) {
+            long state = stateOf(guard);
+            // A multicast copy can have the ports of a unicast flow that the endpoint opened.
+            if (state != FlowState.accepted(now) && !FlowState.isOpened(state, now)) {
+                store(guard, ports, FlowState.accepted(now));
+            }
         }
     }
 
