@@ -73,9 +73,15 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private void restoreRoutes(boolean hasMulticastRoutes) throws IOException {
-        network.node().platform().restoreRoutes(spec);
+        if (!spec.routes().isEmpty()) {
+            network.node().platform().restoreRoutes(spec);
+        }
         if (hasMulticastRoutes) {
-            network.node().platform().addMulticastRoutes(spec, network.vni().value());
+            // A container engine may have renamed the device.
+            network.node()
+                    .platform()
+                    .addMulticastRoutes(
+                            spec.device(interfaceName()), network.vni().value());
         }
     }
 

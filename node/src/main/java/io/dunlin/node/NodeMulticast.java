@@ -62,29 +62,27 @@ final class NodeMulticast {
     }
 
     /**
-     * Routes multicast through a new endpoint's device, if the endpoint {@linkplain #needsRoutes needs that}. Thread-safe.
+     * Routes IPv4 multicast through a new endpoint's device, unless that is in the node's own namespace, where the routes
+     * would divert the host's multicast into the overlay. Thread-safe.
      *
-     * @return whether the endpoint has multicast routes
+     * @return whether the endpoint must maintain multicast routes
      */
     boolean addRoutes(OverlayNetwork network, EndpointSpec spec, EndpointOptions options) throws IOException {
-        if (!needsRoutes(network, spec, options)) {
+        if (!network.options().hasMulticast()
+                || spec.place() instanceof EndpointSpec.Place.InMemory
+                || spec.place() instanceof EndpointSpec.Place.OwnNamespace
+                || spec.addresses().stream().noneMatch(IpAddress::isIpv4)) {
+            return false;
+        }
+        if (options.looseDevice().isPresent()) {
+            return true; // The endpoint adds the routes once another program has moved the device.
+        }
+        if (node.platform().namespaceInfo(spec.place()).namespace().equals(node.namespace())) {
             return false;
         }
         // With the VNI as the metric, workloads in several multicast networks choose the same one on every host.
         node.platform().addMulticastRoutes(spec, network.vni().value());
         return true;
-    }
-
-    /**
-     * A device that another program configures gets no routes. Neither does one in the node's own namespace, where they
-     * would divert the host's multicast into the overlay.
-     */
-    private boolean needsRoutes(OverlayNetwork network, EndpointSpec spec, EndpointOptions options) throws IOException {
-        return network.options().hasMulticast()
-                && !(spec.place() instanceof EndpointSpec.Place.InMemory)
-                && options.looseDevice().isEmpty()
-                && spec.addresses().stream().anyMatch(IpAddress::isIpv4)
-                && !node.platform().namespaceInfo(spec.place()).namespace().equals(node.namespace());
     }
 
     /** Returns the groups of a new endpoint. An ingress endpoint takes no part in multicast. */

@@ -7,6 +7,7 @@ import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.multicast.MembershipReport.Change;
 import io.dunlin.node.multicast.MembershipReport.Kind;
 import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -192,6 +193,26 @@ class MulticastNamespaceTest {
         assertThat(lab.ip("both", "route", "get", "239.1.2.3")).contains("dev other0");
         lab.ip("both", "link", "set", "dunlin0", "up");
         await(() -> lab.ip("both", "route", "get", "239.1.2.3").contains("dev dunlin0"));
+    }
+
+    @Test
+    void aDeviceThatAContainerEngineMovesAndRenamesGetsItsRoutes() throws Exception {
+        lab.host("h1", "192.168.39.1/24").namespace("box");
+        String sandbox = lab.path("box").toString();
+        OverlayNode node =
+                hosts.start("h1", NodeConfig.named("a").dataPath("192.168.39.1").underlayMtu(1500));
+        EndpointSpec spec = EndpointSpec.named("box").address("10.0.0.2").namespace(sandbox);
+        Endpoint box = NetworkNamespace.of(lab.path("h1"))
+                .call(() ->
+                        node.network(NETWORK, MULTICAST).attach(spec, EndpointOptions.DEFAULT.looseDevice("loose0")));
+
+        lab.ip("h1", "link", "set", "loose0", "netns", sandbox, "name", "eth1");
+        lab.ip("box", "address", "add", "10.0.0.2/24", "dev", "eth1");
+        lab.ip("box", "link", "set", "eth1", "up");
+
+        await(() -> lab.ip("box", "route").contains("224.0.0.0/4 dev eth1"));
+        listen("box", List.of("239.1.2.3"));
+        awaitGroups(box, List.of("239.1.2.3"));
     }
 
     @Test

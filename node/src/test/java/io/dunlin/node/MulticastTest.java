@@ -189,7 +189,7 @@ class MulticastTest {
     }
 
     @Test
-    void aReportJoinsAGroupOnAllNodes() throws InterruptedException {
+    void aReportJoinsAGroupOnAllNodesAndTooManyAreAProblem() throws InterruptedException {
         var report = new Transport(2, bytes(0x16, 0, 0, 0, 239, 1, 2, 3), 2, false);
         far.packets()
                 .write(ByteBuffer.wrap(
@@ -198,6 +198,16 @@ class MulticastTest {
 
         assertThat(far.groups().joined()).containsExactly(IpAddress.parse(GROUP));
         assertReceived(send(sender, GROUP, 1), far);
+
+        for (int i = 0; i < 256; i++) {
+            var another = new Transport(2, bytes(0x16, 0, 0, 0, 239, 0, 0, i), 2, false);
+            far.packets()
+                    .write(ByteBuffer.wrap(
+                            Ipv4Packet.of("10.0.0.4", GROUP).carrying(another).bytes()));
+        }
+        await(() -> nodes.get(1).health().problems().stream()
+                .anyMatch(problem ->
+                        problem.subject().contains("far") && problem.detail().contains("more than 256")));
     }
 
     @Test
