@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.ServiceText;
 import io.dunlin.cli.output.Terminal;
+import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
@@ -139,6 +140,7 @@ final class ServiceCommand extends CommandGroup {
                     exitCode = ExitCode.BAD_INPUT;
                 }
             }
+            removed.forEach(each -> AccessWarnings.ofRemoval(each).forEach(this::printNotice));
             return new Output(
                     new ServicesReply(removed),
                     removed.stream()

@@ -222,6 +222,9 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                         tasks.registryLogin(image == null ? currentImage(node) : image, this::printNotice))
                 : change;
         ServicesReply reply = node.send(UpdateService.of(target.network(), target.service(), complete));
+        if (reply.services().isEmpty()) {
+            return new Output(reply, List.of("removed the access rules of the former service " + target.service()));
+        }
         if (!change.access().equals(AccessChange.NONE)
                 || !change.ports().added().isEmpty()) {
             AccessWarnings.of(reply.services().getFirst(), change.access()).forEach(this::printNotice);

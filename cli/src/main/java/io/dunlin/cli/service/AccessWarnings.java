@@ -34,6 +34,19 @@ public final class AccessWarnings {
         return List.of();
     }
 
+    /** Returns the notices about a service that has just been removed, given its state before the removal. */
+    public static List<String> ofRemoval(ServicesReply.Service service) {
+        if (service.access() == null
+                || service.backends().isEmpty()
+                || service.maker().equals(ServicesReply.SWARM)) {
+            return List.of();
+        }
+        return List.of("the access rules of service " + service.name()
+                + " stay in force, because it still has backends: remove them with"
+                + " \"overlay-node service update --network " + service.network() + " --allow-all " + service.name()
+                + "\"");
+    }
+
     private static boolean mayAdmitOutside(String rule) {
         AccessRule.Kind kind = AccessRule.parse(rule).kind();
         return kind == AccessRule.Kind.OUTSIDE || kind == AccessRule.Kind.SUBNET;

@@ -69,6 +69,15 @@ class ReplyTextTest {
     }
 
     @Test
+    void removingAServiceWithBackendsSaysThatItsRulesStay() {
+        assertThat(AccessWarnings.ofRemoval(publishedWith(null))).isEmpty();
+        assertThat(AccessWarnings.ofRemoval(publishedWith(new ServiceAccess(List.of("api"), "enforce", 0, 0))))
+                .singleElement()
+                .asString()
+                .contains("stay in force", "--allow-all web");
+    }
+
+    @Test
     void surprisingAccessRulesCauseAWarning() {
         var removal = new AccessChange(List.of(), List.of(), List.of("api"), null, false);
 

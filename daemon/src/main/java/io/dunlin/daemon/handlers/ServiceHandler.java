@@ -32,6 +32,10 @@ record ServiceHandler(ControlPlane plane, LocalServices local) {
     }
 
     ServicesReply update(UpdateService request) throws IOException {
+        if (request.access().validated().allowAll()
+                && plane.removeOrphanedRules(request.network(), request.service())) {
+            return new ServicesReply(List.of());
+        }
         return reply(plane.updateService(request.network(), request.service(), request.change(), request.rollback()));
     }
 

@@ -133,6 +133,23 @@ class AccessRequestsTest extends NodeUnderControl {
     }
 
     @Test
+    void aRemovedServiceKeepsItsRulesWhileItHasBackends() throws IOException {
+        reload("{name: db, allowFrom: [api]}");
+        network().attach(EndpointSpec.named("db.1").service("db").inMemory());
+
+        assertThat(request("remove-service", "'service':'db'")).doesNotContain("'error'");
+        assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
+        assertThat(update("'allowAll':true")).contains("'services':[]");
+        assertThat(policy()).isEqualTo(AccessPolicy.OPEN);
+        assertThat(update("'allowAll':true")).contains("has no service");
+
+        reload("{name: db, allowFrom: [api]}");
+        reload("");
+        assertThat(network().services().all()).isEmpty();
+        assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
+    }
+
+    @Test
     void anInvalidChangeChangesNothing() throws IOException {
         reload("{name: db, allowFrom: [api]}");
 

@@ -25,6 +25,8 @@ import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.reply.WhoisReply;
+import io.dunlin.daemon.api.request.CallerRequests;
 import io.dunlin.daemon.api.request.CaptureRequests;
 import io.dunlin.daemon.api.request.ConfigRequests;
 import io.dunlin.daemon.api.request.EndpointRequests;
@@ -115,6 +117,7 @@ class OpenApiTest extends NodeUnderControl {
                         CaptureRequests.class,
                         SecretRequests.class,
                         ConfigRequests.class,
+                        CallerRequests.class,
                         MemberRequests.class,
                         SwarmRequests.class)
                 .flatMap(holder -> Stream.of(holder.getClasses()));
@@ -194,6 +197,8 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Endpoint", EndpointsReply.Endpoint.class),
                         Map.entry("Service", ServicesReply.Service.class),
                         Map.entry("ServiceAccess", ServiceAccess.class),
+                        Map.entry("Whois", WhoisReply.class),
+                        Map.entry("Caller", WhoisReply.Endpoint.class),
                         Map.entry("Health", ServicesReply.Health.class),
                         Map.entry("Backend", ServicesReply.Backend.class))
                 .forEach((name, type) -> {

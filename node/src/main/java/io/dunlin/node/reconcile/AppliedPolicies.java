@@ -2,12 +2,14 @@ package io.dunlin.node.reconcile;
 
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Applies the access policies of a network's desired services. Only one thread at a time may use it.
@@ -53,17 +55,21 @@ final class AppliedPolicies {
 
     /**
      * Completes a change that has been accepted, and removes the rules that it dropped. Removing them only now means
-     * that a rejected change never opens a service. A removed service keeps its rules while other nodes announce it.
+     * that a rejected change never opens a service. A removed service keeps its rules while other nodes announce it, or
+     * while it has backends, which stay reachable at their own addresses.
      */
-    void commit(List<DesiredNetwork.Service> services) {
-        Map<String, DesiredNetwork.Service> desired = byName(services);
+    void commit(DesiredNetwork state) {
+        Map<String, DesiredNetwork.Service> desired = byName(state.services());
         for (String name : applied.keySet()) {
             DesiredNetwork.Service service = desired.get(name);
             boolean isDropped = service == null
-                    ? !isAnnounced(name)
+                    ? !isInUse(name, state)
                     : service.policy().isOpen() && !service.origin().equals(Origin.SWARM);
             if (isDropped) {
                 setOrLog(name, AccessPolicy.OPEN);
+            } else if (service == null) {
+                log.accept("service " + name
+                        + " keeps its access rules, because it still has backends or other nodes announce it");
             }
         }
         replaced.clear();
@@ -82,6 +88,18 @@ final class AppliedPolicies {
         var byName = new TreeMap<String, DesiredNetwork.Service>();
         services.forEach(service -> byName.put(service.name().toLowerCase(Locale.ROOT), service));
         return byName;
+    }
+
+    private boolean isInUse(String service, DesiredNetwork state) {
+        Stream<IpAddress> addresses = Stream.concat(
+                network.endpoints().stream().flatMap(local -> local.spec().addresses().stream()),
+                network.peers().all().stream().flatMap(peer -> peer.addresses().stream()));
+        return isAnnounced(service)
+                || state.endpoints().stream()
+                        .anyMatch(each -> service.equalsIgnoreCase(each.spec().service()))
+                || addresses
+                        .flatMap(address -> network.caller(address.toInetAddress()).stream())
+                        .anyMatch(caller -> caller.isService(service));
     }
 
     private boolean isAnnounced(String service) {

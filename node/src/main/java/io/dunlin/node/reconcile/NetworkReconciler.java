@@ -346,7 +346,7 @@ public final class NetworkReconciler {
     }
 
     private void commitPolicies(DesiredState state) {
-        state.networks().forEach(network -> joined(network).policies().commit(network.services()));
+        state.networks().forEach(network -> joined(network).policies().commit(network));
     }
 
     private JoinedNetwork joined(DesiredNetwork network) {

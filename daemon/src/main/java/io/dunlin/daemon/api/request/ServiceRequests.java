@@ -87,6 +87,7 @@ public final class ServiceRequests {
 
     /**
      * Updates a service's published ports, labels, access rules or task settings in one step, and returns the service.
+     * The reply is empty if {@code allowAll} has removed the rules of a service that no longer exists.
      *
      * @param tasks the update to the task settings, or null for none; swarm only
      * @param rollback whether to roll back to the previous task specification; swarm only

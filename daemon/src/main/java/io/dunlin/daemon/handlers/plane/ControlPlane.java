@@ -42,6 +42,14 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
     ServicesReply.Service updateService(@Nullable String network, String name, ServiceChange change, boolean rollback)
             throws IOException;
 
+    /**
+     * Removes the access rules that a removed service has left in force. Returns false, and changes nothing, if the
+     * service exists or has no rules.
+     */
+    default boolean removeOrphanedRules(@Nullable String network, String name) {
+        return false;
+    }
+
     /** Removes a service and returns its state before the removal. */
     ServicesReply.Service removeService(@Nullable String network, String name) throws IOException;
 }

@@ -125,7 +125,21 @@ public record StandaloneControlPlane(
         }
     }
 
-    /** Stops announcing a service. The service and its access rules continue to exist if another node announces it. */
+    @Override
+    public boolean removeOrphanedRules(@Nullable String network, String name) {
+        OverlayNetwork overlay = localServices.network(network);
+        if (overlay.services().status(name).isPresent()
+                || overlay.policies().get(name).isOpen()) {
+            return false;
+        }
+        overlay.policies().set(name, AccessPolicy.OPEN);
+        return true;
+    }
+
+    /**
+     * Stops announcing a service. The service continues to exist if another node announces it. Its access rules also
+     * stay if it has backends, because those remain reachable at their own addresses.
+     */
     @Override
     public ServicesReply.Service removeService(@Nullable String network, String name) {
         OverlayNetwork overlay = localServices.network(network);
@@ -139,7 +153,8 @@ public record StandaloneControlPlane(
         if (reconciler.wanted().offers(networkName, name)) {
             var _ = reconciler.change(desired -> desired.withdraw(networkName, name));
         }
-        if (before.nodes().stream().allMatch(localServices.node().name()::equals)) {
+        if (before.backends().isEmpty()
+                && before.nodes().stream().allMatch(localServices.node().name()::equals)) {
             overlay.policies().set(name, AccessPolicy.OPEN);
         }
         return before;
