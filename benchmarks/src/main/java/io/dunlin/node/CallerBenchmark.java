@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.benchmarks.MayAllocate;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.records.EndpointRecord;
@@ -94,7 +95,9 @@ public class CallerBenchmark {
         node.close();
     }
 
+    /** The JDK copies an address's bytes. Once compiled, that copy is eliminated for IPv4, but not for IPv6. */
     @Benchmark
+    @MayAllocate
     public Caller caller() {
         next = next + 1 == clients.length ? 0 : next + 1;
         return network.caller(clients[next]).orElseThrow();

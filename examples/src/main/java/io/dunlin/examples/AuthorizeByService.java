@@ -28,7 +28,7 @@ import java.util.Optional;
  * <pre>{@code java -cp examples/target/overlay-node.jar io.dunlin.examples.AuthorizeByService}</pre>
  */
 public final class AuthorizeByService {
-    private static final String SEED = "127.0.0.1";
+    private static final String SEED = "127.0.90.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private AuthorizeByService() {}
@@ -37,7 +37,7 @@ public final class AuthorizeByService {
         var key = new byte[32];
         new SecureRandom().nextBytes(key);
         try (var one = start("one", SEED, key);
-                var two = start("two", "127.0.0.2", key)) {
+                var two = start("two", "127.0.90.2", key)) {
             var servers = one.network(
                     NetworkSpec.named("backend").subnet("10.1.0.0/24").encrypted());
             var orders = servers.attach(EndpointSpec.named("orders").sockets());
