@@ -74,6 +74,7 @@ class ArchitectureTest {
             "ShutdownSequence",
             "Endpoint",
             "EndpointGuards",
+            "EndpointMulticast",
             "EndpointNames",
             "EndpointRoutes",
             "IsolatedEndpoints",
