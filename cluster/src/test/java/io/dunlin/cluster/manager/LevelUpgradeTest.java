@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -131,6 +132,21 @@ class LevelUpgradeTest {
         commit(worker, new Command.ReportTasks(worker.node(), List.of(new TaskReport("t", TaskPhase.ENDED, ""))));
         awaitView(worker, view -> view.finishedTasks().equals(List.of("t")));
         assertThatThrownBy(() -> worker.secret("config:site")).hasMessage("no task on this node uses config site");
+    }
+
+    @Test
+    void aFullDiskLeavesNoFileWithOutdatedAccessRules() throws IOException {
+        commit(first, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
+        startTask("{}");
+        Path news = directory.resolve("w/node/news");
+        Path obstacle = Files.createDirectories(directory.resolve("w/node/news.new/full"));
+        assertThat(news).exists();
+
+        commit(first, new Command.UpdateService("s", List.of(), new TreeMap<>(Map.of(ServiceEntry.ALLOW_FROM, "api"))));
+        awaitView(worker, view -> view.services().getFirst().hasRules());
+        assertThat(news).doesNotExist();
+        Files.delete(obstacle);
+        await(worker::problem, () -> Files.exists(news));
     }
 
     @Test
