@@ -67,7 +67,16 @@ class ArchitectureTest {
             Map.entry("upkeep", Set.of()),
             Map.entry(
                     "workers",
-                    Set.of("identity", "multicast", "names", "path", "platform", "policy", "routes", "transit")));
+                    Set.of(
+                            "capture",
+                            "identity",
+                            "multicast",
+                            "names",
+                            "path",
+                            "platform",
+                            "policy",
+                            "routes",
+                            "transit")));
 
     /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
     private static final Set<String> ASSEMBLY = Set.of(
