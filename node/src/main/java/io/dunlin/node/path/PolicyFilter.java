@@ -139,12 +139,16 @@ final class PolicyFilter {
         if (batch.isDropped(i)) {
             return;
         }
-        if (PacketRoute.ofDestination(batch, i, vni, table) == null) {
+        Route routed = PacketRoute.ofDestination(batch, i, vni, table);
+        if (routed == null) {
             // A RST to an external client must also end the flow that binds the client to its ingress node.
             var _ = services.clients().toClient(batch, i, vni, table, now);
         }
+        Route current = routed != null ? routed : services.clients().ingress(vni);
         switch (to) {
-            case Route.Local local -> {
+            // After a failed batch, a refusal is sent with the next one. By then its device may have been closed.
+            case Route.Local local
+            when local.equals(current) -> {
                 if (services.hasServices(vni)) {
                     services.inbound(batch, i, vni, now); // A client expects the refusal from the virtual IP.
                 }

@@ -53,6 +53,7 @@ public final class PolicyStage {
     private long peerLow;
     private int ownPort;
     private long ports;
+    private long state;
 
     public PolicyStage(Guards guards, Counters counters) {
         this.guards = guards;
@@ -91,7 +92,7 @@ public final class PolicyStage {
         if (guard == null) {
             return Verdict.UNCHECKED;
         }
-        select(vni, false, nowNanos);
+        select(guard, vni, false, nowNanos);
         boolean isFree = switch (packet.kind) {
             case TCP -> sendsOwnSegment(guard) || packet.isReset();
             case DATAGRAM, ECHO_REQUEST -> sendsOwnDatagram(guard);
@@ -116,7 +117,7 @@ public final class PolicyStage {
         if (guard == null) {
             return Verdict.UNCHECKED;
         }
-        select(vni, true, nowNanos);
+        select(guard, vni, true, nowNanos);
         return check(guard, table);
     }
 
@@ -130,7 +131,7 @@ public final class PolicyStage {
             return true;
         }
         packet.read(batch, index);
-        select(vni, true, nowNanos);
+        select(guard, vni, true, nowNanos);
         boolean isDenied = check(guard, null) == Verdict.DENIED;
         if (isDenied) {
             counters.drop(DropReason.DENIED);
@@ -149,13 +150,14 @@ public final class PolicyStage {
         batch.drop(index, DropReason.DENIED);
     }
 
-    private void select(int network, boolean isFromPeer, long nowNanos) {
+    private void select(Guard guard, int network, boolean isFromPeer, long nowNanos) {
         vni = network;
         now = (int) (nowNanos / NANOS_PER_SECOND);
         peerHigh = isFromPeer ? packet.sourceHigh : packet.destinationHigh;
         peerLow = isFromPeer ? packet.sourceLow : packet.destinationLow;
         ownPort = isFromPeer ? packet.destinationPort : packet.sourcePort;
         ports = TrackedFlows.ports(packet.protocol, ownPort, isFromPeer ? packet.sourcePort : packet.destinationPort);
+        state = guard.flows().get(peerHigh, peerLow, ports);
     }
 
     /**
@@ -211,18 +213,17 @@ public final class PolicyStage {
         return switch (packet.kind) {
             case TCP -> !packet.isSyn() && continuesOwnConnection(guard, true);
             case DATAGRAM, ECHO_REPLY -> {
-                long state = stateOf(guard);
                 boolean isOwn = FlowState.isOpened(state, now);
                 if (isOwn) {
-                    recordOpened(guard, state);
+                    recordOpened(guard);
                 }
                 yield isOwn;
             }
             // An error neither prolongs nor ends its flow.
             case ERROR ->
                 packet.protocol == IpProtocol.TCP
-                        ? stateOf(guard) != FlowState.NONE || guard.isClientPort(ownPort)
-                        : FlowState.isOpened(stateOf(guard), now);
+                        ? state != FlowState.NONE || guard.isClientPort(ownPort)
+                        : FlowState.isOpened(state, now);
             case ECHO_REQUEST, OTHER_ICMP, LATER_FRAGMENT -> false;
         };
     }
@@ -236,7 +237,6 @@ public final class PolicyStage {
     }
 
     private boolean continuesOwnConnection(Guard guard, boolean isFromPeer) {
-        long state = stateOf(guard);
         if (state == FlowState.NONE) {
             return guard.isClientPort(ownPort);
         }
@@ -249,15 +249,14 @@ public final class PolicyStage {
 
     /** Records an outgoing datagram as part of the endpoint's own flow, unless the peer opened that flow. */
     private boolean sendsOwnDatagram(Guard guard) {
-        long state = stateOf(guard);
         boolean isOwn = !FlowState.isAccepted(state, now);
         if (isOwn) {
-            recordOpened(guard, state);
+            recordOpened(guard);
         }
         return isOwn;
     }
 
-    private void recordOpened(Guard guard, long state) {
+    private void recordOpened(Guard guard) {
         long next = FlowState.opened(packet.protocol, now);
         if (next != state) {
             store(guard, ports, next);
@@ -266,17 +265,10 @@ public final class PolicyStage {
     }
 
     private void recordAccepted(Guard guard) {
-        if (packet.kind == Kind.DATAGRAM) {
-            long state = stateOf(guard);
-            // A multicast copy can have the ports of a unicast flow that the endpoint opened.
-            if (state != FlowState.accepted(now) && !FlowState.isOpened(state, now)) {
-                store(guard, ports, FlowState.accepted(now));
-            }
+        // A multicast copy can have the ports of a unicast flow that the endpoint opened, which must stay its own.
+        if (packet.kind == Kind.DATAGRAM && state != FlowState.accepted(now) && !FlowState.isOpened(state, now)) {
+            store(guard, ports, FlowState.accepted(now));
         }
-    }
-
-    private long stateOf(Guard guard) {
-        return guard.flows().get(peerHigh, peerLow, ports);
     }
 
     private void store(Guard guard, long key, long state) {
