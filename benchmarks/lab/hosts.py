@@ -44,12 +44,15 @@ class Hosts:
     def log(self, name):
         return (self.directory / name).read_text()
 
+    def check_running(self):
+        for process, log in self.processes:
+            if process.poll() is not None:
+                raise RuntimeError(f"the process that writes {log} exited: {self.log(log)[-300:]}")
+
     def await_(self, what, condition, seconds=60):
         end = time.monotonic() + seconds
         while not condition():
-            for process, log in self.processes:
-                if process.poll() is not None:
-                    raise RuntimeError(f"the process that writes {log} exited: {self.log(log)[-300:]}")
+            self.check_running()
             if time.monotonic() > end:
                 raise RuntimeError(f"timed out after {seconds} s waiting for: {what}")
             time.sleep(0.1)
@@ -69,13 +72,17 @@ class Hosts:
             run("ip", "-n", self.ns(name), "link", "set", "ul0", "up")
 
     def nginx(self):
+        self.start("W", "nginx.log", *self.nginx_command("ok"))
+
+    def nginx_command(self, page):
+        """Writes a configuration that serves the page on ports 80 and 8080, and returns the command that runs it."""
         (self.directory / "nginx.conf").write_text(
             f"daemon off; master_process off; error_log stderr; pid {self.directory}/nginx.pid;\n"
             "events { worker_connections 4096; }\n"
             f"http {{ access_log off; keepalive_requests 100000000; client_body_temp_path {self.directory}; proxy_temp_path {self.directory};\n"
             f"fastcgi_temp_path {self.directory}; uwsgi_temp_path {self.directory}; scgi_temp_path {self.directory};\n"
-            "server { listen 80 backlog=4096; listen 8080 backlog=4096; location / { return 200 ok; } } }\n")
-        self.start("W", "nginx.log", "/usr/sbin/nginx", "-e", "stderr", "-p", str(self.directory), "-c", f"{self.directory}/nginx.conf")
+            f"server {{ listen 80 backlog=4096; listen 8080 backlog=4096; location / {{ return 200 {page}; }} }} }}\n")
+        return ["/usr/sbin/nginx", "-e", "stderr", "-p", str(self.directory), "-c", f"{self.directory}/nginx.conf"]
 
     def down(self):
         for process, _ in reversed(self.processes):

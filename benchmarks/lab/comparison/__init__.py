@@ -1,0 +1,1 @@
+"""The parts of benchmarks/lab/compare: the programs, the overlays, the loads, the measurement and the reports."""
