@@ -70,16 +70,8 @@ paths:
                 count: {type: integer, minimum: 1, description: The number of packets after which the capture ends}
       responses:
         '200':
-          description: One line of JSON for each part of the file, and a last line with the totals
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  data: {type: string, contentEncoding: base64}
-                  end: {type: boolean}
-                  packets: {type: integer}
-                  dropped: {type: integer}
+          description: The capture file
+          content: {application/x-pcapng: {}}
         default: {$ref: '#/components/responses/Refused'}
   /ping:
     post:

@@ -57,7 +57,7 @@ public final class PacketCapture extends InputStream {
         return reader.packets();
     }
 
-    /** Returns the number of packets that are missing because the buffer was full. A GSO packet counts as one. */
+    /** Returns the number of packets that are missing because the buffer was full. */
     public long dropped() {
         return reader.dropped();
     }

@@ -22,16 +22,16 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -143,10 +143,15 @@ final class ExampleNode implements AutoCloseable {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket));
             channel.write(ByteBuffer.wrap((request + "\n").getBytes(StandardCharsets.UTF_8)));
-            var text = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
+            var lines = new LineChannel(channel, 1 << 20);
             var answers = new ArrayList<JsonNode>();
-            for (String line = text.readLine(); line != null; line = text.readLine()) {
-                answers.add(JSON.readTree(line));
+            for (Optional<String> line = lines.read(); line.isPresent(); line = lines.read()) {
+                answers.add(JSON.readTree(line.get()));
+                if (answers.getLast().path("bytes").isInt()) { // A part of a binary stream follows.
+                    lines.transferTo(
+                            OutputStream.nullOutputStream(),
+                            answers.getLast().path("bytes").asInt());
+                }
                 if (answers.getLast().has("listens")) {
                     break; // this response stays open until the connection closes
                 }

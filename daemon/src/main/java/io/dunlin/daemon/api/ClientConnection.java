@@ -11,11 +11,13 @@ import io.dunlin.node.local.LocalServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The server side of one control socket connection. Reads the request and writes the replies; each read and write is
- * subject to the server's timeout, unless stated otherwise.
+ * subject to the server's timeout, until a binary stream begins.
  */
 final class ClientConnection implements Response.Client, AutoCloseable {
     private final LocalServer server;
@@ -25,6 +27,7 @@ final class ClientConnection implements Response.Client, AutoCloseable {
     private boolean isLarge;
     private Framing framing = Framing.LINES;
     private boolean isHeadSent;
+    private boolean isBinary;
 
     ClientConnection(LocalServer server, SocketChannel channel, LineChannel lines, LargeRequests largeRequests) {
         this.largeRequests = largeRequests;
@@ -112,8 +115,19 @@ final class ClientConnection implements Response.Client, AutoCloseable {
     }
 
     @Override
-    public void sendWithoutTimeout(Object value) throws IOException {
-        lines.write(withHead(HttpStatus.OK, framing.line(value)));
+    public void sendBytes(String contentType, ByteBuffer bytes) throws IOException {
+        String prefix;
+        if (framing instanceof HttpFraming) {
+            prefix = isHeadSent ? "" : HttpResponse.head(HttpStatus.OK, contentType, Map.of());
+        } else {
+            prefix = "{\"bytes\":" + bytes.remaining() + "}\n";
+        }
+        isHeadSent = true;
+        isBinary = true;
+        ByteBuffer[] parts = {StandardCharsets.US_ASCII.encode(prefix), bytes};
+        while (parts[0].hasRemaining() || bytes.hasRemaining()) {
+            channel.write(parts);
+        }
     }
 
     /**
@@ -127,17 +141,18 @@ final class ClientConnection implements Response.Client, AutoCloseable {
     }
 
     private void write(HttpStatus status, String line) throws IOException {
-        String text = withHead(status, line);
+        if (isBinary) {
+            if (!(framing instanceof HttpFraming)) { // A line would corrupt an HTTP body.
+                lines.write(line);
+            }
+            return;
+        }
+        String text = isHeadSent ? line : framing.head(status) + line;
+        isHeadSent = true;
         server.withTimeout(channel, () -> {
             lines.write(text);
             return true;
         });
-    }
-
-    private String withHead(HttpStatus status, String line) {
-        String text = isHeadSent ? line : framing.head(status) + line;
-        isHeadSent = true;
-        return text;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** The response to a control request: one JSON value, or a stream of them. */
 public interface Response {
@@ -21,9 +22,14 @@ public interface Response {
         /** Sends a value as one line of JSON. */
         void send(Object value) throws IOException;
 
-        /** Sends a value like {@link #send}, but waits for a slow client for as long as it stays connected. */
-        default void sendWithoutTimeout(Object value) throws IOException {
-            send(value);
+        /**
+         * Sends the next part of a binary stream: the line <code>{"bytes":N}</code>, and then the bytes. Over HTTP, the
+         * bytes alone are the body, and later values are left out. From this call on, the client may pause for any time.
+         *
+         * @throws IOException if the client has disconnected, or accepts only JSON
+         */
+        default void sendBytes(String contentType, ByteBuffer bytes) throws IOException {
+            throw new IOException("this client cannot receive " + contentType);
         }
 
         /** Blocks until the client closes its end of the connection. */

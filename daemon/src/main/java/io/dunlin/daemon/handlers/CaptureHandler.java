@@ -8,19 +8,24 @@ import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PacketCapture;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** Streams a packet capture to a client of the control API. */
-record CaptureHandler(LocalNetworks networks) {
-    /** More than a read of the capture returns, so that each message ends with a whole pcapng block. */
+record CaptureHandler(OverlayNode node, LocalNetworks networks) {
+    private static final String PCAPNG = "application/x-pcapng";
+
+    /** Large enough for all that one read of the capture returns. */
     private static final int BUFFER_BYTES = 256 << 10;
 
     Response capture(CapturePackets request) {
         CaptureOptions options = options(request);
         String name = networks.resolve(request.network());
-        OverlayNetwork network = networks.reconciler()
-                .network(name)
+        OverlayNetwork network = node.networks().stream()
+                .filter(each -> each.spec().name().equals(name))
+                .findFirst()
                 .orElseThrow(() -> new BadInput("the node is not attached to network \"" + OneLine.of(name)
                         + "\": capture on a node that has one of its endpoints"));
         PacketCapture capture = network.capture(options);
@@ -50,10 +55,10 @@ record CaptureHandler(LocalNetworks networks) {
                 byte[] buffer = new byte[BUFFER_BYTES];
                 for (int length = capture.read(buffer); length >= 0; length = capture.read(buffer)) {
                     // A client may pause for any time, as a pager does. Meanwhile, the capture drops packets.
-                    client.sendWithoutTimeout(CaptureReply.ofData(buffer, length));
+                    client.sendBytes(PCAPNG, ByteBuffer.wrap(buffer, 0, length));
                 }
             }
-            client.sendWithoutTimeout(CaptureReply.ofTotals(capture.packets(), capture.dropped()));
+            client.send(CaptureReply.ofTotals(capture.packets(), capture.dropped()));
         } finally {
             watcher.interrupt();
         }

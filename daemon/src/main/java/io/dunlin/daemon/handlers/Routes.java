@@ -134,6 +134,8 @@ public final class Routes {
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
+            routes.add(Route.streaming(CapturePackets.class, new CaptureHandler(node, networks)::capture)
+                    .rejectingConflicts());
             routes.addAll(networkResources(plane, networks, services));
             swarm.ifPresent(control -> routes.addAll(swarmResources(control::swarm, node.health()::problems)));
             return routes;
@@ -167,7 +169,6 @@ public final class Routes {
                 Route.of(ListEndpoints.class, endpoints::list),
                 Route.of(AttachEndpoint.class, endpoints::attach),
                 Route.of(DetachEndpoint.class, endpoints::detach),
-                Route.streaming(CapturePackets.class, new CaptureHandler(localNetworks)::capture),
                 Route.streaming(ForwardPort.class, forwarding::forward),
                 Route.of(ListServices.class, _ -> services.list()),
                 Route.of(InspectService.class, services::inspect),

@@ -17,7 +17,11 @@ import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +78,22 @@ class CaptureRequestsTest extends NodeUnderControl {
         }
 
         await(this::canCapture);
+    }
+
+    @Test
+    void anHttpResponseIsOnlyThePcapngFile() throws IOException {
+        try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+            channel.write(ISO_8859_1.encode("POST /v1/capture HTTP/1.1\r\nHost: node\r\n\r\n"));
+            channel.shutdownOutput();
+
+            String[] response =
+                    new String(Channels.newInputStream(channel).readAllBytes(), ISO_8859_1).split("\r\n\r\n", 2);
+
+            assertThat(response[0]).startsWith("HTTP/1.1 200").contains("application/x-pcapng");
+            ByteBuffer body = ISO_8859_1.encode(response[1]).order(ByteOrder.LITTLE_ENDIAN);
+            assertThat(body.getInt(0)).isEqualTo(0x0a0d0d0a);
+            assertThat(body.getInt(4)).as("the length of the only block").isEqualTo(body.limit());
+        }
     }
 
     @Test

@@ -23,9 +23,9 @@ final class CaptureInterface {
         return name;
     }
 
-    void countDrop() {
-        dropped.incrementAndGet();
-        recentDrops.incrementAndGet();
+    void countDrops(int packets) {
+        dropped.addAndGet(packets);
+        recentDrops.addAndGet(packets);
     }
 
     /** Returns the number of drops since the previous call, so that the next packet can mark the gap. */

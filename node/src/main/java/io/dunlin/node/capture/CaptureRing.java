@@ -5,6 +5,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.UdpHeader;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -81,6 +83,7 @@ final class CaptureRing {
         int stored = Math.min(length, batch.isSuperPacket(index) ? MAX_PACKET : snapLength);
         long at = begin(stored, length, where, isOutbound, nanos);
         if (at < 0) {
+            where.countDrops(segments(batch, index, length));
             return;
         }
         memory.set(JAVA_INT, at + SEGMENT_SIZE, batch.segmentSize(index));
@@ -97,12 +100,33 @@ final class CaptureRing {
         commit(stored);
     }
 
+    /**
+     * Returns the number of packets that the reader would have made of this one. The packet may not have been validated,
+     * so its headers are located by its partial checksum. Without one they count as payload, which may add a packet.
+     */
+    private static int segments(PacketBatch batch, int index, int length) {
+        if (!batch.isSuperPacket(index)) {
+            return 1;
+        }
+        int headers = 0;
+        int transport = batch.checksumFrom(index);
+        int offset = transport - batch.start(index);
+        if (batch.isChecksumPartial(index) && offset >= 0 && offset + TcpHeader.LENGTH <= batch.length(index)) {
+            boolean isTcp = batch.checksumAt(index) - transport == TcpHeader.CHECKSUM;
+            headers = offset + (isTcp ? TcpHeader.headerLength(batch.memory(), transport) : UdpHeader.LENGTH);
+        }
+        int segments = PacketBatch.segmentsOf(length - headers, batch.segmentSize(index));
+        return Math.clamp(segments, 1, PacketBatch.MAX_SEGMENTS);
+    }
+
     private void addSegment(
             PacketBatch batch, int index, int k, CaptureInterface where, boolean isOutbound, long nanos) {
         int length = batch.headLength(index) + batch.bodyLength(index, k);
         int stored = Math.min(length, snapLength);
         long at = begin(stored, length, where, isOutbound, nanos);
-        if (at >= 0) {
+        if (at < 0) {
+            where.countDrops(1);
+        } else {
             MemorySegment source = batch.memory().segment();
             int headers = Math.min(batch.headLength(index), stored);
             MemorySegment.copy(source, batch.head(index, k), memory, at + HEADER, headers);
@@ -115,7 +139,6 @@ final class CaptureRing {
     private long begin(int stored, int length, CaptureInterface where, boolean isOutbound, long nanos) {
         long position = tail.getPlain();
         if (position + recordSize(stored) - head.getAcquire() > capacity) {
-            where.countDrop();
             return -1;
         }
         long at = position % capacity;

@@ -1,6 +1,7 @@
 package io.dunlin.node.local;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +112,29 @@ public final class LineChannel implements AutoCloseable {
         var text = StandardCharsets.UTF_8.decode(received.slice(received.position(), bytes));
         received.position(received.position() + bytes);
         return text.toString();
+    }
+
+    /**
+     * Copies the given number of bytes to a stream.
+     *
+     * @throws IOException if the connection ends before all bytes have been read
+     */
+    public void transferTo(OutputStream out, int bytes) throws IOException {
+        if (bytes > received.capacity() && received.capacity() < maxLineLength) {
+            // A larger buffer saves system calls.
+            received = ByteBuffer.allocate(Math.min(maxLineLength, bytes))
+                    .put(received)
+                    .flip();
+        }
+        for (int left = bytes; left > 0; ) {
+            if (!received.hasRemaining() && !receive()) {
+                throw new IOException("the connection was closed in the middle of a message");
+            }
+            int some = Math.min(left, received.remaining());
+            out.write(received.array(), received.arrayOffset() + received.position(), some);
+            received.position(received.position() + some);
+            left -= some;
+        }
     }
 
     /**

@@ -195,6 +195,23 @@ class CapturesTest {
     }
 
     @Test
+    void aDroppedGsoPacketCountsAsItsSegments() throws IOException {
+        CaptureReader reader = start(CaptureOptions.DEFAULT.snapLength(40));
+        load(Ipv4Packet.of("10.0.0.2", "10.0.0.3")
+                .carrying(Transport.tcp(1, 2, Transport.ACK, new byte[12], payload(60_000)))
+                .bytes());
+        batch.setSegmentSize(0, 1000);
+        batch.setChecksumPartial(0, batch.start(0) + 20, batch.start(0) + 36);
+        for (int i = 0; i < 100; i++) {
+            tap(0).fromDevice(web, batch);
+        }
+
+        int captured = finish(reader).packets().size();
+
+        assertThat(reader.dropped()).isPositive().isEqualTo(100 * 60 - captured);
+    }
+
+    @Test
     void aTapAllocatesNothingWhetherOrNotTheBufferIsFull() {
         CaptureReader reader = start(CaptureOptions.DEFAULT);
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -7,7 +7,6 @@ import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.Objects;
 
 /**
@@ -52,7 +51,7 @@ public final class CaptureClient implements AutoCloseable {
     public Totals transferTo(OutputStream out) throws IOException {
         CaptureReply reply = first;
         while (reply.end() == null) {
-            out.write(Base64.getDecoder().decode(Objects.requireNonNullElse(reply.data(), "")));
+            connection.transferTo(out, Objects.requireNonNullElse(reply.bytes(), 0));
             out.flush();
             reply = connection.read(CaptureReply.class);
         }

@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.local.LineChannel;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.AsynchronousCloseException;
@@ -95,6 +96,11 @@ final class ControlConnection implements AutoCloseable {
                             + e.getOriginalMessage(),
                     e);
         }
+    }
+
+    /** Copies the bytes of a binary stream that the last reply announced. */
+    void transferTo(OutputStream out, int bytes) throws IOException {
+        lines.transferTo(out, bytes);
     }
 
     /** Closes the connection. A blocked read or write fails with an {@link AsynchronousCloseException}. */
