@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalServices;
@@ -32,7 +33,7 @@ record ServiceHandler(ControlPlane plane, LocalServices local) {
     }
 
     ServicesReply update(UpdateService request) throws IOException {
-        if (request.access().validated().allowAll()
+        if (request.access().equals(AccessChange.ALLOW_ALL)
                 && plane.removeOrphanedRules(request.network(), request.service())) {
             return new ServicesReply(List.of());
         }

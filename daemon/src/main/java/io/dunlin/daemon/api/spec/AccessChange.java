@@ -25,7 +25,8 @@ public record AccessChange(
         boolean allowAll) {
     public static final AccessChange NONE = of(List.of(), null);
 
-    private static final AccessChange ALLOW_ALL = new AccessChange(List.of(), List.of(), List.of(), null, true);
+    /** The change that removes all rules. */
+    public static final AccessChange ALLOW_ALL = new AccessChange(List.of(), List.of(), List.of(), null, true);
 
     /** Returns the change that gives a new service its rules. */
     public static AccessChange of(List<String> allowFrom, @Nullable String allowMode) {
