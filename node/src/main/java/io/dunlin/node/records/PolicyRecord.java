@@ -1,6 +1,5 @@
 package io.dunlin.node.records;
 
-import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
@@ -32,8 +31,8 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
     /** The maximum number of parts, which is enough for the longest policy. */
     public static final int MAX_PARTS = 32;
 
-    /** The space for rules in a row. The remainder is for the header, and for the fields of later versions. */
-    private static final int MAX_RULE_BYTES = TableCodec.MAX_VALUE - 1024;
+    /** The space for rules in a row of 16 KiB. The remainder is for the header, and for the fields of later versions. */
+    private static final int MAX_RULE_BYTES = 15 * 1024;
 
     private static final int VERSION = 1;
     private static final int AUDIT = 1;
