@@ -28,6 +28,8 @@ final class Guard {
         }
     }
 
+    private static final long NO_TRAFFIC = Long.MIN_VALUE;
+
     private final long number;
     private final TrackedFlows flows;
     private volatile Rules rules;
@@ -37,6 +39,9 @@ final class Guard {
      * being collected.
      */
     private volatile int @Nullable [] clientPorts;
+
+    /** The second of the first packet. Workers may race to set it, with nearly the same value. */
+    private volatile long firstTraffic = NO_TRAFFIC;
 
     Guard(long number, Rules rules, TrackedFlows flows) {
         this.number = number;
@@ -59,6 +64,14 @@ final class Guard {
 
     void setRules(Rules changed) {
         rules = changed;
+    }
+
+    /** Notes a packet, and returns the seconds that have passed since the first one. */
+    int age(int now) {
+        if (firstTraffic == NO_TRAFFIC) {
+            firstTraffic = now;
+        }
+        return now - (int) firstTraffic;
     }
 
     void setClientPorts(Set<Integer> ports) {

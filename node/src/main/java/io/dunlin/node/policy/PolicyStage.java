@@ -40,6 +40,12 @@ public final class PolicyStage {
     /** A key that no flow has. It marks a peer to which the endpoint has opened a datagram flow or sent a ping. */
     private static final long ANY_DATAGRAM = -1;
 
+    /** For how many seconds after its first rule an endpoint may still be answering requests that were not tracked. */
+    private static final int UNTRACKED_REQUEST_SECONDS = 10;
+
+    /** The start of Linux's ephemeral port range. The ranges of other systems start higher. */
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+
     private final Guards guards;
     private final Counters counters;
     private final FirstFragments fragments;
@@ -54,6 +60,7 @@ public final class PolicyStage {
     private int ownPort;
     private long ports;
     private long state;
+    private int guardAge;
 
     public PolicyStage(Guards guards, Counters counters) {
         this.guards = guards;
@@ -95,7 +102,7 @@ public final class PolicyStage {
         select(guard, vni, false, nowNanos);
         boolean isFree = switch (packet.kind) {
             case TCP -> sendsOwnSegment(guard) || packet.isReset();
-            case DATAGRAM, ECHO_REQUEST -> sendsOwnDatagram(guard);
+            case DATAGRAM, ECHO_REQUEST -> sendsOwnDatagram(guard, table);
             case ECHO_REPLY, ERROR, OTHER_ICMP, LATER_FRAGMENT -> true;
         };
         if (isFree) {
@@ -158,6 +165,7 @@ public final class PolicyStage {
         ownPort = isFromPeer ? packet.destinationPort : packet.sourcePort;
         ports = TrackedFlows.ports(packet.protocol, ownPort, isFromPeer ? packet.sourcePort : packet.destinationPort);
         state = guard.flows().get(peerHigh, peerLow, ports);
+        guardAge = guard.age(now);
     }
 
     /**
@@ -248,12 +256,28 @@ public final class PolicyStage {
     }
 
     /** Records an outgoing datagram as part of the endpoint's own flow, unless the peer opened that flow. */
-    private boolean sendsOwnDatagram(Guard guard) {
-        boolean isOwn = !FlowState.isAccepted(state, now);
+    private boolean sendsOwnDatagram(Guard guard, ForwardingTable table) {
+        boolean isOwn = FlowState.isOpened(state, now) || !FlowState.isAccepted(state, now) && !isUntrackedReply(table);
         if (isOwn) {
             recordOpened(guard);
         }
         return isOwn;
+    }
+
+    /**
+     * Returns whether a datagram without a flow is a reply nevertheless. If it opened a flow, a client that no rule allows
+     * could keep that flow alive forever. Clients of published ports always send first. For other peers, the ports are
+     * the only evidence of a request that arrived before the first rule.
+     */
+    private boolean isUntrackedReply(ForwardingTable table) {
+        if (packet.kind != Kind.DATAGRAM) {
+            return false;
+        }
+        Identity peer = guards.identity(vni, peerHigh, peerLow);
+        return (peer == null ? isClient(table) : peer.isIngress())
+                || guardAge <= UNTRACKED_REQUEST_SECONDS
+                        && packet.sourcePort < FIRST_EPHEMERAL_PORT
+                        && packet.destinationPort >= FIRST_EPHEMERAL_PORT;
     }
 
     private void recordOpened(Guard guard) {

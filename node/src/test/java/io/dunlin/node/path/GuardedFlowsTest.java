@@ -208,6 +208,36 @@ class GuardedFlowsTest {
     }
 
     @Test
+    void aReplyInFlightWhenTheFirstRuleArrivesDoesNotKeepItsClientIn() {
+        assertThat(nodes.reaches("web", "db", udp(40_000, 53))).isTrue();
+        assertThat(nodes.reaches("app", "db", udp(40_000, 53))).isTrue();
+        nodes.allow("db", "app");
+        assertThat(nodes.reaches("db", "app", udp(53, 40_000))).isTrue();
+        assertThat(nodes.reaches("db", "web", udp(53, 40_000))).isFalse();
+        assertThat(nodes.reaches("web", "db", udp(40_000, 53))).isFalse();
+
+        assertThat(nodes.reaches("db", "web", udp(40_001, 53))).isTrue();
+        assertThat(nodes.reaches("web", "db", udp(53, 40_001))).isTrue();
+        nodes.advance(11 * SECOND);
+        assertThat(nodes.reaches("db", "web", udp(53, 40_002))).isTrue();
+        assertThat(nodes.reaches("web", "db", udp(40_002, 53))).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CLIENT, "10.0.0.12"})
+    void aDatagramToAClientOfAPublishedPortNeverOpensAFlow(String source) {
+        nodes.allow("db", "outside");
+        nodes.send("east-ingress", packet(source, VIP, udp(4000, 53)));
+        nodes.advance(61 * SECOND);
+        nodes.send("db", packet(DB, source, udp(53, 4000)));
+        assertThat(nodes.arrived("db")).hasSize(1);
+        assertThat(nodes.arrived("east-ingress")).hasSize(1);
+        nodes.allow("db", "app");
+        nodes.send("east-ingress", packet(source, VIP, udp(4000, 53)));
+        assertThat(nodes.arrived("db")).isEmpty();
+    }
+
+    @Test
     void losingALabelEndsTheFlowsThatItAllowed() {
         nodes.allow("db", "label=team=web");
         assertThat(nodes.reaches("web", "db", udp(4000, 53))).isTrue();

@@ -65,9 +65,8 @@ class PolicyStageTest {
 
     @Test
     void evictionsAreCounted() {
-        for (int peer = 10; peer < 15; peer++) {
-            String address = "10.0.0." + peer;
-            byte[] packet = udp(DB, 1, address, 1);
+        for (int target = 1; target <= 5; target++) {
+            byte[] packet = udp(DB, 1, WEB, target);
             for (int port = 0; port < 65_536; port++) {
                 packet[20] = (byte) (port >> 8);
                 packet[21] = (byte) port;
