@@ -4,8 +4,11 @@ import io.dunlin.node.Caller;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.ByteOrder;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IdentityTable {
     public static final IdentityTable EMPTY = new IdentityTable(AddressMap.empty());
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final AddressMap<Identity> identities;
 
@@ -34,23 +39,21 @@ public final class IdentityTable {
     public Optional<Caller> caller(int vni, InetAddress address) {
         Identity identity;
         if (address instanceof Inet4Address ipv4) {
-            identity = get(vni, 0, IpAddress.IPV4_PREFIX | word(ipv4.getAddress(), 0));
+            identity = get(vni, 0, IpAddress.IPV4_PREFIX | bitsOf(ipv4));
         } else {
             byte[] bytes = address.getAddress();
-            identity = get(vni, word(bytes, 0) << 32 | word(bytes, 4), word(bytes, 8) << 32 | word(bytes, 12));
+            identity = get(vni, (long) LONG.get(bytes, 0), (long) LONG.get(bytes, Long.BYTES));
         }
         return identity == null ? Optional.empty() : identity.caller();
     }
 
     /**
-     * Reads 32 unsigned bits. Unlike a {@code VarHandle} or a buffer, plain loads at constant indexes let the JIT compiler
+     * Returns the address as an unsigned number. Unlike a {@code VarHandle} or a buffer, plain loads at constant indexes let the JIT compiler
      * eliminate the array that {@link Inet4Address#getAddress} returns.
      */
-    private static long word(byte[] bytes, int at) {
-        return (bytes[at] & 0xffL) << 24
-                | (bytes[at + 1] & 0xffL) << 16
-                | (bytes[at + 2] & 0xffL) << 8
-                | (bytes[at + 3] & 0xffL);
+    private static long bitsOf(Inet4Address address) {
+        byte[] bytes = address.getAddress();
+        return (bytes[0] & 0xffL) << 24 | (bytes[1] & 0xffL) << 16 | (bytes[2] & 0xffL) << 8 | (bytes[3] & 0xffL);
     }
 
     /** Returns a copy of this table in which the address has the given identity. */
