@@ -25,6 +25,8 @@ final class GatewayNodeProcess implements AutoCloseable {
     private static final String READY = "ready";
     private static final String REFUSED = "refused: ";
     private static final String HEARD = "heard: ";
+    private static final String GUARD = "guard";
+    private static final String DENIED = "denied: ";
     private static final int PORT = 9001;
 
     private final Process process;
@@ -69,11 +71,20 @@ final class GatewayNodeProcess implements AutoCloseable {
         var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             System.out.println(
-                    line.isEmpty()
-                            ? REFUSED + node.stats().drops().getOrDefault(DropReason.OUTSIDE_REFUSED, 0L)
-                            : HEARD + firstLine(app, line));
+                    switch (line) {
+                        case "" -> REFUSED + node.stats().drops().getOrDefault(DropReason.OUTSIDE_REFUSED, 0L);
+                        case GUARD -> guard(backend);
+                        case DENIED -> DENIED + backend.policies().denied("db");
+                        default -> HEARD + firstLine(app, line);
+                    });
         }
         node.close();
+    }
+
+    private static String guard(OverlayNetwork backend) {
+        backend.policies().set("db", AccessPolicy.allowFrom("nobody"));
+        backend.services().assign("w1", List.of("db"));
+        return GUARD;
     }
 
     /** Returns the first line that an external server sends to a socket of this process. */
@@ -110,6 +121,18 @@ final class GatewayNodeProcess implements AutoCloseable {
     long refused() {
         input.println();
         return Long.parseLong(JavaProgram.await(output, REFUSED));
+    }
+
+    /** Gives {@code w1} access rules that allow no client. */
+    void guard() {
+        input.println(GUARD);
+        var _ = JavaProgram.await(output, GUARD);
+    }
+
+    /** Returns the number of packets that the access rules of {@code w1} denied. */
+    long denied() {
+        input.println(DENIED);
+        return Long.parseLong(JavaProgram.await(output, DENIED));
     }
 
     /** Returns the number of sockets that the process has open. */

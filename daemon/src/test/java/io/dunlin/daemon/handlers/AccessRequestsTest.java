@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests access rules and labels that come from the configuration file and from the control API, without a swarm. */
 class AccessRequestsTest extends NodeUnderControl {
     private static final String BACKEND = "{name: backend, vni: 7, subnets: [10.0.0.0/24], services: [%s]}";
+    private static final String WITH_MULTICAST = BACKEND.replace("vni", "multicast: true, vni");
 
     private List<String> reload(String services) throws IOException {
         return reloadNetworks(BACKEND.formatted(services));
@@ -97,6 +98,41 @@ class AccessRequestsTest extends NodeUnderControl {
 
         reload("{name: db}");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
+    }
+
+    @Test
+    void aReloadThatRecreatesTheNetworkKeepsTheRulesOfACommandAndAppliesThoseOfTheFile() throws IOException {
+        reload("{name: db}, {name: web, allowFrom: [outside]}");
+        update("'allowFrom':['api']");
+
+        assertThat(reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web}")))
+                .contains("changed: network backend");
+        assertThat(network().policies().all()).isEqualTo(Map.of("db", AccessPolicy.allowFrom("api")));
+    }
+
+    @Test
+    void aRejectedReloadThatHasRecreatedTheNetworkKeepsItsRules() throws IOException {
+        String front = ",{name: front, vni: 8, subnets: [10.0.1.0/24], services: [%s]}";
+        reloadNetworks(BACKEND.formatted("{name: db}") + front.formatted(""));
+        network().policies().set("db", AccessPolicy.allowFrom("api"));
+        node.networks().getLast().policies().setManaged(Map.of("web", AccessPolicy.OPEN));
+
+        assertThatThrownBy(() -> reloadNetworks(
+                        WITH_MULTICAST.formatted("{name: db}") + front.formatted("{name: web, allowFrom: [outside]}")))
+                .hasMessageContaining("belongs to the swarm");
+        assertThat(node.networks())
+                .filteredOn(each -> each.spec().name().equals("backend"))
+                .extracting(each -> each.policies().get("db"))
+                .containsExactly(AccessPolicy.allowFrom("api"));
+    }
+
+    @Test
+    void aNetworkThatWasRemovedLeavesNoRulesToItsSuccessor() throws IOException {
+        reload("{name: db, allowFrom: [api]}");
+        reloadNetworks("");
+
+        reload("{name: db}");
+        assertThat(policy()).isEqualTo(AccessPolicy.OPEN);
     }
 
     @Test

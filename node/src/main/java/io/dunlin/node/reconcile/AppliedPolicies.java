@@ -28,6 +28,14 @@ final class AppliedPolicies {
     /** The policies that were in force before the current change replaced them. */
     private final Map<String, AccessPolicy> replaced = new HashMap<>();
 
+    /**
+     * The policies of a network that the node is about to leave, for the case that the same change joins it again.
+     *
+     * @param inForce the policies that were in force, whoever set them
+     * @param applied those that came from the desired state
+     */
+    record Snapshot(Map<String, AccessPolicy> inForce, Map<String, AccessPolicy> applied) {}
+
     AppliedPolicies(OverlayNetwork network, Consumer<String> log) {
         this.network = network;
         this.log = log;
@@ -82,6 +90,36 @@ final class AppliedPolicies {
     void revert() {
         replaced.forEach(this::setOrLog);
         replaced.clear();
+    }
+
+    /** Returns the current policies, except for those of the swarm's services among the given ones. */
+    Snapshot snapshot(List<DesiredNetwork.Service> services) {
+        var inForce = new HashMap<>(network.policies().all());
+        byName(services).forEach((name, service) -> {
+            if (service.origin().equals(Origin.SWARM)) {
+                inForce.remove(name);
+            }
+        });
+        return new Snapshot(inForce, Map.copyOf(applied));
+    }
+
+    /**
+     * Takes over the policies of the network that this one replaces. The backends are attached again, so they would
+     * otherwise lose every rule that neither the desired state nor another node has.
+     *
+     * @throws RejectedStateException if a policy is refused
+     */
+    void inherit(Snapshot previous, String errorPrefix) {
+        previous.inForce().forEach((service, policy) -> {
+            if (network.policies().get(service).isOpen()) {
+                try {
+                    set(service, policy);
+                } catch (IllegalStateException e) {
+                    throw new RejectedStateException(errorPrefix + e.getMessage(), e);
+                }
+            }
+        });
+        applied.putAll(previous.applied());
     }
 
     private static Map<String, DesiredNetwork.Service> byName(List<DesiredNetwork.Service> services) {

@@ -29,6 +29,9 @@ public final class NetworkReconciler {
     private final Map<String, JoinedNetwork> networks = new ConcurrentHashMap<>();
     private volatile DesiredState wanted;
 
+    /** The policies of the networks that the current change has closed, by network name. Guarded by this. */
+    private final Map<String, AppliedPolicies.Snapshot> closedPolicies = new HashMap<>();
+
     /** Whether the embedding application also opens and closes networks on the node, bypassing this reconciler. */
     private final boolean isShared;
 
@@ -202,6 +205,8 @@ public final class NetworkReconciler {
         } catch (RejectedStateException e) {
             rollBack(before, StateDiff.between(after.networks(), before.networks()));
             throw e;
+        } finally {
+            closedPolicies.clear();
         }
     }
 
@@ -305,6 +310,10 @@ public final class NetworkReconciler {
         for (StateDiff.ResourceId item : obsolete) {
             JoinedNetwork left = item.kind() == StateDiff.Kind.NETWORK ? networks.remove(item.name()) : null;
             if (left != null) {
+                List<DesiredNetwork.Service> services = wanted.network(item.name())
+                        .map(DesiredNetwork::services)
+                        .orElse(List.of());
+                closedPolicies.putIfAbsent(item.name(), left.policies().snapshot(services));
                 left.close();
             }
         }
@@ -342,6 +351,12 @@ public final class NetworkReconciler {
                     .map(DesiredNetwork::errorPrefix)
                     .orElse(missing.getFirst().errorPrefix());
             throw new RejectedStateException(place + message, e);
+        }
+        for (DesiredNetwork network : missing) {
+            AppliedPolicies.Snapshot previous = closedPolicies.get(network.name());
+            if (previous != null) {
+                joined(network).policies().inherit(previous, network.errorPrefix());
+            }
         }
     }
 
