@@ -29,7 +29,7 @@ def svg(run_record: Record) -> str:
     bars = [(row, baseline["title"], [1 / ratio if row["lessIsBetter"] else ratio for ratio in baseline["ratios"]])
             for row in run_record["rows"] for baseline in row["baselines"].values()]
     exponents = [math.log2(speed) for _, _, speeds in bars for speed in speeds]
-    lowest, highest = math.floor(min(-1, *exponents)), math.ceil(max(1, *exponents))
+    lowest, highest = math.floor(min([-1, *exponents])), math.ceil(max([1, *exponents]))
     plot_bottom = TOP + ROW_HEIGHT * len(bars)
     height = plot_bottom + BOTTOM
 

@@ -45,7 +45,7 @@ class Load:
 
 
 def client(overlay: Overlay, seconds: int, *command: object) -> str:
-    return overlay.hosts.inside(overlay.workloads["A"], *overlay.pinned("A"), *map(str, command), timeout=10 * seconds + 20)
+    return overlay.hosts.inside(overlay.workloads["A"], *overlay.pinned("A"), *map(str, command), timeout=10 * seconds + 60)
 
 
 def is_listening(overlay: Overlay, port: int) -> bool:
@@ -65,7 +65,10 @@ def temporary_server(overlay: Overlay, port: int, *command: object) -> Iterator[
     process = start_server(overlay, port, *command)
     yield
     process.send_signal(signal.SIGINT)
-    process.wait(10)
+    try:
+        process.wait(10)
+    except subprocess.TimeoutExpired:
+        raise RuntimeError(f"{command[0]} did not exit within 10 s of SIGINT") from None
     overlay.hosts.processes.remove((process, f"{port}.log"))
 
 
@@ -103,7 +106,7 @@ def sockperf(overlay: Overlay, seconds: int, flows: int, *mode: str) -> str:
     file.write_text("".join(f"U:{SERVER}:{FIRST_SOCKPERF_PORT + i}\n" for i in range(flows)))
     both, last_port = ["-f", str(file), "-F", "epoll"], FIRST_SOCKPERF_PORT + flows - 1
     with temporary_server(overlay, last_port, "sockperf", "server", *both):
-        report = client(overlay, seconds, "sockperf", *mode, *both, "-m", PAYLOAD, "-t", seconds, "--pre-warmup-wait", 0, "--dontwarmup")
+        report = client(overlay, seconds, "sockperf", *mode, *both, "-m", PAYLOAD, "-t", seconds)
     return report + overlay.hosts.log(f"{last_port}.log")
 
 

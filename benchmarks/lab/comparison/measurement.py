@@ -61,7 +61,7 @@ def measure(rows: list[Row], settings: Settings, schedule: Schedule) -> list[dic
             with running(underlay, names, settings, schedule.warms_up) as overlays:
                 for row in group:
                     for overlay in overlays if schedule.warms_up else []:
-                        take_sample(overlay, row.load, 1)
+                        take_sample(overlay, row.load, overlay.warm_up_seconds)
                     for number in series:
                         first = number % len(overlays)
                         for overlay in overlays[first:] + overlays[:first]:
@@ -82,9 +82,7 @@ def running(underlay: str, names: tuple[str, ...], settings: Settings, warms_up:
             stack.callback(overlay.hosts.down)
             overlay.up()
         for overlay in overlays:
-            if warms_up:
-                overlay.hosts.await_(f"{overlay.name} is warm", overlay.is_warm, 180)
-            overlay.hosts.await_(f"a TCP connection through {overlay.name}", overlay.is_connected)
+            overlay.await_ready(warms_up)
         yield overlays
 
 

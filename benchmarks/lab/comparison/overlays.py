@@ -18,6 +18,7 @@ DIRECTIONS = (("A", "B"), ("B", "A"))
 CORE = {"A": "0", "B": "1"}
 SEGMENTATION = ["tso", "gso", "tx-udp-segmentation", "tx-gso-list", "tx-udp_tnl-segmentation", "tx-udp_tnl-csum-segmentation"]
 VXLAN_MTU = 1450
+DUNLIN_DEVICE = "dunlin0"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,6 +36,7 @@ class Overlay:
 
     title = ""  # how a report refers to the overlay
     tools: tuple[str, ...] = ()
+    warm_up_seconds = 1  # how long each load runs before it is measured
     workloads = {"A": "A", "B": "B"}  # the namespace of each host's workload
 
     def __init__(self, name: str, directory: pathlib.Path, underlay: str, settings: Settings) -> None:
@@ -67,6 +69,11 @@ class Overlay:
 
     def start(self) -> None:
         raise NotImplementedError
+
+    def await_ready(self, must_be_warm: bool) -> None:
+        if must_be_warm:
+            self.hosts.await_(f"{self.name} is warm", self.is_warm, 180)
+        self.hosts.await_(f"a TCP connection through {self.name}", self.is_connected)
 
     def is_connected(self) -> bool:
         """Port 9 is closed, so a refused connection proves that packets pass both ways. Some kernels answer no ping."""
@@ -129,7 +136,9 @@ class Dunlin(Overlay):
     """Two nodes with one TUN endpoint each. They know each other from their configuration, and do not gossip."""
 
     title = "Dunlin"
+    warm_up_seconds = 3
     is_encrypted = False
+    addresses = UNDERLAY
 
     @classmethod
     def prepare(cls, settings: Settings) -> None:
@@ -147,14 +156,14 @@ class Dunlin(Overlay):
         for host, other in DIRECTIONS:
             config: dict[str, object] = {
                 "node": f"lab-{host.lower()}",
-                "dataPath": {"address": UNDERLAY[host], "mtu": 1500, **self.settings.data_path},
+                "dataPath": {"address": self.addresses[host], "mtu": 1500, **self.settings.data_path},
                 "control": str(directory / f"{host}.sock"),
                 "networks": [{"name": "lab", "vni": 4096, "encrypted": self.is_encrypted, "subnets": ["10.78.0.0/24"],
-                              "endpoints": [{"name": host.lower(), "addresses": [OVERLAY[host]], "device": "dunlin0"}],
-                              "remotes": [{"name": other.lower(), "addresses": [OVERLAY[other]], "vtep": UNDERLAY[other]}]}],
+                              "endpoints": [{"name": host.lower(), "addresses": [OVERLAY[host]], "device": DUNLIN_DEVICE}],
+                              "remotes": [{"name": other.lower(), "addresses": [OVERLAY[other]], "vtep": self.addresses[other]}]}],
             }
             if self.is_encrypted:
-                config["associations"] = [{"peer": UNDERLAY[other], "out": associations[host], "in": associations[other]}]
+                config["associations"] = [{"peer": self.addresses[other], "out": associations[host], "in": associations[other]}]
             (directory / f"{host}.yaml").write_text(json.dumps(config))
             self.daemon(host, *self.program(self.settings), "run", "--config", str(directory / f"{host}.yaml"),
                         "--state", str(directory / f"{host}.state"))
@@ -255,6 +264,7 @@ class Relayed(Overlay):
 
 class RelayedDunlin(Relayed):
     title = "Dunlin's relay"
+    warm_up_seconds = 8  # Three JVMs compile at the same time.
 
     @classmethod
     def prepare(cls, settings: Settings) -> None:
@@ -278,6 +288,11 @@ class RelayedNebula(Relayed):
 
     def start(self) -> None:
         self.hosts.nebula(programs.peers())
+
+
+def parse_scalar(text: str) -> object:
+    """Returns the value of a dataPath setting as YAML would read it."""
+    return int(text) if text.isdigit() else {"true": True, "false": False}.get(text, text)
 
 
 def write_secret(file: pathlib.Path, text: str) -> None:

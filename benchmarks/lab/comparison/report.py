@@ -15,7 +15,6 @@ from .loads import LOADS
 from .measurement import Row, Sample, Schedule
 from .overlays import OVERLAYS, Settings
 
-SUMMARY_HEADER = "| Measurement | Dunlin | Comparison |"
 NOISE_LIMIT = 0.1  # of a core
 
 Record = dict[str, Any]
@@ -53,6 +52,8 @@ def figure(value: float) -> str:
 
 
 def spread(values: list[float]) -> str:
+    if len(values) == 1:
+        return figure(values[0])
     return f"{figure(min(values))} / **{figure(statistics.median(values))}** / {figure(max(values))}"
 
 
@@ -66,7 +67,7 @@ def headline(row: Record) -> str:
 
 def summary(run_record: Record) -> str:
     """Returns the table that the README shows."""
-    lines = [SUMMARY_HEADER, "|---|---|---|"]
+    lines = ["| Measurement | Dunlin | Comparison |", "|---|---|---|"]
     for row in run_record["rows"]:
         ratios = "; ".join(f"{figure(statistics.median(each['ratios']))} × {each['title']}" for each in row["baselines"].values())
         lines.append(f"| {row['label']} | {headline(row)} | {ratios} |")
@@ -103,8 +104,9 @@ def method(run_record: Record) -> str:
 def conditions(run_record: Record) -> str:
     """Describes the machine and the versions, and warns if the figures cannot be trusted."""
     noise = [sample["noise"] for row in run_record["rows"] for samples in row["samples"].values() for sample in samples]
-    lines = [f"{method(run_record)}; {', '.join(['commit ' + run_record['commit'], *run_record['peers']])}.",
-             f"Other processes and the hypervisor took {statistics.median(noise):.0%} of a core (median), and at most {max(noise):.0%}."]
+    lines = [f"{method(run_record)}; {', '.join([run_record['date'], *run_record['peers']])}.",
+             f"Other processes and the hypervisor took {statistics.median(noise) * 100:.0f} % of a core (median),"
+             f" and at most {max(noise) * 100:.0f} %."]
     if statistics.median(noise) > NOISE_LIMIT:
         lines.append("The machine was busy: repeat the run before you quote its figures.")
     if not run_record["warm"]:
@@ -112,8 +114,11 @@ def conditions(run_record: Record) -> str:
     return "\n".join(lines)
 
 
-def replace_summary(page: pathlib.Path, run_record: Record) -> None:
-    text, count = re.subn(rf"^{re.escape(SUMMARY_HEADER)}\n(\|.*\n)+", lambda _: summary(run_record) + "\n", page.read_text(), flags=re.M)
+def replace_table(page: pathlib.Path, replacement: str) -> None:
+    """Replaces the page's table that has the same header, and as many following paragraphs as the replacement has."""
+    header, paragraphs = replacement.split("\n")[0], replacement.count("\n\n")
+    pattern = rf"^{re.escape(header)}\n(\|.*\n)+(\n(.+\n)+){{{paragraphs}}}"
+    text, count = re.subn(pattern, lambda _: replacement + "\n", page.read_text(encoding="utf-8"), flags=re.M)
     if count != 1:
-        raise RuntimeError(f'{page} has {count} tables with the header "{SUMMARY_HEADER}", expected one')
-    page.write_text(text)
+        raise RuntimeError(f'{page} has {count} tables with the header "{header}", expected one')
+    page.write_text(text, encoding="utf-8")
