@@ -89,6 +89,8 @@ class AccessLabelsTest {
         assertRefused("/Labels", "{'io.dunlin.allow-from':'api:http'}", "invalid label io.dunlin.allow-from");
         assertRefused("/Labels", "{'io.dunlin.allow-from':'api','io.dunlin.allow-mode':'log'}", "enforce or audit");
         assertRefused("/Labels", "{'dunlin.allow-from':'api'}", "the label io.dunlin.allow-from");
+        assertRefused("/Labels", "{'IO.dunlin.allow-from':'api'}", "the label io.dunlin.allow-from");
+        assertRefused("/Labels", "{'dunlin.allowFrom':'api'}", "the label io.dunlin.allow-from");
         assertRefused("Labels", "{'io.dunlin.allow-from':'api'}", "deploy.labels");
         assertThat(services.swarm.services()).isEmpty();
     }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Validates a command before it is proposed to the Raft log, to ensure that every manager and worker can parse and
@@ -66,8 +65,8 @@ final class CommandValidator {
      * it translates, so this one would silently leave the service open.
      */
     private static Optional<String> rulesAsLabel(Map<String, String> before, Map<String, String> after) {
-        return Stream.of("io.dunlin.allow-from", "dunlin.allow-from")
-                .filter(key -> after.containsKey(key) && !before.containsKey(key))
+        return after.keySet().stream()
+                .filter(key -> key.matches("(?i)(io\\.)?dunlin\\.allow[-_.]?from") && !before.containsKey(key))
                 .findFirst()
                 .map(key -> "the label " + key + " would not restrict the service: use --allow-from, or with Docker's"
                         + " tools the label io.dunlin.allow-from");
