@@ -15,21 +15,25 @@ final class LevelUpgrade implements Closeable {
 
     private final String self;
     private final ClusterStore store;
-    private final Host host;
+    private final RoundTimer timer;
     private final Thread thread;
     private volatile String problem = "";
+
+    /** Whether the last round found nothing to do. Confined to this object's thread. */
+    private boolean hasConverged;
 
     LevelUpgrade(String self, ClusterStore store, Host host) {
         this.self = self;
         this.store = store;
-        this.host = host;
+        this.timer = new RoundTimer(host);
+        store.stateListeners().addObserver(timer::wake);
         this.thread = Thread.ofVirtual().name("dunlin-level-upgrade").start(this::run);
     }
 
     private void run() {
         try {
             do {
-                host.pause(POLL_INTERVAL);
+                timer.await(POLL_INTERVAL, hasConverged);
             } while (!step());
         } catch (InterruptedIOException _) {
             problem = ""; // The manager was closed.
@@ -38,12 +42,14 @@ final class LevelUpgrade implements Closeable {
 
     /** Returns whether the swarm has reached the newest level. */
     private boolean step() {
+        hasConverged = false;
         try {
             if (store.leader().filter(self::equals).isPresent()) {
                 // A rejection means that a manager of an earlier version has just joined, so the upgrade is not due.
                 var _ = store.raiseLevel(1);
             }
             boolean isDone = store.read(ClusterState::isExtended);
+            hasConverged = store.read(state -> state.levelToRaise(1).isEmpty());
             problem = "";
             return isDone;
         } catch (IOException _) {
@@ -61,6 +67,7 @@ final class LevelUpgrade implements Closeable {
 
     @Override
     public void close() {
+        timer.close();
         thread.interrupt();
     }
 }

@@ -76,6 +76,7 @@ public final class Manager implements ClusterStore, Closeable {
     private final LevelUpgrade upgrade;
     private final StateListeners stateListeners = new StateListeners();
     private volatile boolean hasCaughtUp;
+    private Optional<Peer> lastLeader = Optional.empty(); // confined to the manager's thread
 
     /**
      * The configuration of a manager.
@@ -107,20 +108,17 @@ public final class Manager implements ClusterStore, Closeable {
         this.rpc = new RpcClient(identity::tls, host.nanoClock());
         this.peers = new PeerLinks(setup.book(), rpc, host, identity::endorsement);
         var watches = new Watches(this::assignments);
+        var thread = new ManagerThread(setup.name(), CLOCK_SPEED);
         this.consensus = Consensus.start(
                 raftIdentity,
                 new Consensus.Environment(
-                        host.monotonicClock(CLOCK_SPEED),
-                        host.random(),
-                        new ManagerThread(setup.name(), CLOCK_SPEED),
-                        peers,
-                        files,
-                        (state, concerned) -> {
+                        host.monotonicClock(CLOCK_SPEED), host.random(), thread, peers, files, (state, concerned) -> {
                             roots.update(state);
                             identity.trust(state.roots());
                             watches.changed(state, concerned);
                             stateListeners.changed(state);
                         }));
+        thread.afterEachTask(this::detectLeaderChange);
         this.proposer = new Proposer(consensus, setup.book(), rpc, host, setup.commitTimeout());
         this.liveness = new LivenessCheck(consensus, watches, setup.book(), rpc, host);
         this.queries = new AgentQueries(consensus, watches, setup.book(), rpc, host);
@@ -151,6 +149,14 @@ public final class Manager implements ClusterStore, Closeable {
         this.discovery = new ManagerDiscovery(node(), setup.book(), rpc, this, host);
         this.rotation = new RootRotation(components, rpc, host);
         this.upgrade = new LevelUpgrade(node(), this, host);
+    }
+
+    private void detectLeaderChange() {
+        Optional<Peer> leader = consensus.leader();
+        if (!leader.equals(lastLeader)) {
+            lastLeader = leader;
+            stateListeners.notifyObservers();
+        }
     }
 
     /** Announces this manager's new address, and closes connections that were opened from the old address. */
@@ -471,6 +477,7 @@ public final class Manager implements ClusterStore, Closeable {
     public void close() throws IOException {
         upgrade.close();
         rotation.close();
+        stateListeners.notifyObservers();
         discovery.close();
         server.close();
         consensus.stop();

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private final ScheduledExecutorService thread;
     private final int speed;
+    private volatile Runnable afterTask = () -> {};
 
     /**
      * Creates the thread.
@@ -23,20 +24,33 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
                 Thread.ofPlatform().name("dunlin-manager-" + name).daemon().unstarted(task));
     }
 
+    /** Sets an action that runs on this thread after every task. */
+    void afterEachTask(Runnable action) {
+        afterTask = action;
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } finally {
+            afterTask.run();
+        }
+    }
+
     @Override
     public void execute(Runnable task) {
-        thread.execute(task);
+        thread.execute(() -> run(task));
     }
 
     @Override
     public void submit(Runnable task) {
-        thread.execute(task);
+        execute(task);
     }
 
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
         try {
-            var _ = thread.schedule(task, unit.toNanos(delay) / speed, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> run(task), unit.toNanos(delay) / speed, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The manager is shutting down, so the task is not needed.
         }

@@ -43,6 +43,7 @@ public final class Membership implements ClusterMember, Closeable {
     private final Listeners listeners;
     private final Worker worker;
     private final RoleReconciler roles;
+    private final RoundTimer timer;
     private final Thread reconciler;
     private final AtomicBoolean hasDeparted = new AtomicBoolean();
     private volatile String advertise;
@@ -75,6 +76,8 @@ public final class Membership implements ClusterMember, Closeable {
                 worker,
                 new LastRaftId(setup.directory().resolve(WORKER)),
                 manager);
+        this.timer = new RoundTimer(setup.host());
+        listeners.add(_ -> timer.wake());
         this.reconciler = Thread.ofVirtual().name("dunlin-membership").unstarted(this::run);
     }
 
@@ -259,6 +262,7 @@ public final class Membership implements ClusterMember, Closeable {
             }
         } catch (IOException e) {
             problem = "cannot close the connections to the managers: " + e.getMessage();
+            timer.wake(); // The next round clears the problem.
         }
     }
 
@@ -286,7 +290,10 @@ public final class Membership implements ClusterMember, Closeable {
         try {
             while (true) {
                 reconcile();
-                setup.host().pause(POLL_INTERVAL);
+                timer.await(
+                        POLL_INTERVAL,
+                        problem.isEmpty()
+                                && worker.view().filter(roles::hasConverged).isPresent());
             }
         } catch (IOException e) {
             // The membership was closed.
@@ -402,6 +409,7 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public void close() throws IOException {
+        timer.close();
         reconciler.interrupt();
         worker.close();
         roles.close();

@@ -182,5 +182,6 @@ public final class MemoryManagers {
 
     synchronized void remove(MemoryClusterMember member) {
         members.remove(member.node());
+        stateListeners.notifyObservers(); // The member may have been the leader.
     }
 }

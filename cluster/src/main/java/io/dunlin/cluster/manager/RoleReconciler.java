@@ -143,6 +143,17 @@ final class RoleReconciler implements Closeable {
         }
     }
 
+    /** Returns whether {@link #reconcile} has nothing left to do for this view. */
+    synchronized boolean hasConverged(NodeView view) {
+        Manager current = manager;
+        if (corruption != null) {
+            return false;
+        }
+        return current == null
+                ? view.raftId() == 0
+                : current.raftId() == view.raftId() && current.raftId() == recordedRaftId;
+    }
+
     private void recover(Corruption known, NodeView view) throws IOException {
         if (view.raftId() == 0 || known.raftId() > 0 && view.raftId() > known.raftId()) {
             // The corrupt files can be deleted, because no other manager relies on the votes and log entries of the old

@@ -55,6 +55,7 @@ final class RootRotation implements Closeable {
     private final AddressBook book;
     private final RpcClient rpc;
     private final Host host;
+    private final RoundTimer timer;
     private final Thread thread;
 
     /** The new root CA that this manager has generated but not yet persisted. */
@@ -71,6 +72,8 @@ final class RootRotation implements Closeable {
         this.book = components.book();
         this.rpc = rpc;
         this.host = host;
+        this.timer = new RoundTimer(host);
+        store.stateListeners().addObserver(timer::wake);
         this.thread = Thread.ofVirtual().name("dunlin-root-rotation").start(this::run);
     }
 
@@ -130,10 +133,22 @@ final class RootRotation implements Closeable {
     private void run() {
         try {
             while (true) {
-                host.pause(step() ? POLL_INTERVAL : RETRY_INTERVAL);
+                boolean hasSucceeded = step();
+                timer.await(hasSucceeded ? POLL_INTERVAL : RETRY_INTERVAL, hasSucceeded && hasConverged());
             }
         } catch (InterruptedIOException e) {
             problem = ""; // The manager was closed.
+        }
+    }
+
+    /** Returns whether only a change of the state or of the leader can give this manager more to do. */
+    private boolean hasConverged() {
+        try {
+            return store.leader().isPresent()
+                    && !roots.isAheadOfState()
+                    && pendingRoot().isEmpty();
+        } catch (IOException | RuntimeException _) {
+            return false; // The next step runs into the same failure and reports it.
         }
     }
 
@@ -262,6 +277,7 @@ final class RootRotation implements Closeable {
 
     @Override
     public void close() {
+        timer.close();
         thread.interrupt();
         try {
             // Wait for the thread, so that it does not write to a data directory that is about to be deleted.

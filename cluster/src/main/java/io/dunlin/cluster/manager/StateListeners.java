@@ -11,6 +11,7 @@ import java.util.function.Consumer;
  */
 public final class StateListeners {
     private final List<Consumer<ClusterState>> all = new CopyOnWriteArrayList<>();
+    private final List<Runnable> observers = new CopyOnWriteArrayList<>();
 
     StateListeners() {}
 
@@ -23,7 +24,21 @@ public final class StateListeners {
         all.remove(listener);
     }
 
+    /** Adds an observer, which is called when the state or the leader changes, and when the manager closes. */
+    void addObserver(Runnable observer) {
+        observers.add(observer);
+    }
+
+    void removeObserver(Runnable observer) {
+        observers.remove(observer);
+    }
+
     void changed(ClusterState state) {
+        notifyObservers();
         all.forEach(listener -> listener.accept(state));
+    }
+
+    void notifyObservers() {
+        observers.forEach(Runnable::run);
     }
 }

@@ -83,7 +83,7 @@ public final class TemporaryNodes {
         return rotations;
     }
 
-    boolean isRotationPending() {
+    public boolean isRotationPending() {
         return rotationDueMillis != NEVER;
     }
 

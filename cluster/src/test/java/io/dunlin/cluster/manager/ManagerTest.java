@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,18 @@ class ManagerTest {
         await(() -> has(again, "other"));
         List<Address> granted = again.read(state -> state.addresses("a", node, "web"));
         assertThat(granted).hasSize(1);
+    }
+
+    @Test
+    void observersLearnThatTheLeaderIsGoneAlthoughTheStateDoesNotChange() throws Exception {
+        Manager first = swarm.managers.getFirst();
+        Manager second = swarm.manage(swarm.join(first.token(Role.MANAGER), "m1"), "m1");
+        await(() -> voting(first) == 2 && voting(second) == 2 && second.leader().isPresent());
+        var isLeaderless = new AtomicBoolean();
+        second.stateListeners()
+                .addObserver(() -> isLeaderless.set(second.leader().isEmpty()));
+        swarm.stop(first);
+        await(isLeaderless::get);
     }
 
     /** A worker receives its assignments and still has them when it restarts without any manager. */

@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.gossip.links.LinkServer;
@@ -16,6 +17,7 @@ import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ public final class SwarmManagers implements Managers {
     private final ServiceSpecCache specs = new ServiceSpecCache();
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable AccessReconciler access;
+    private volatile @Nullable LeaderRounds keyRounds;
     private volatile @Nullable Thread keyRotator;
 
     public SwarmManagers(ClusterMember membership, Host host) {
@@ -118,15 +121,16 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public void onKeyRotationRequested(Runnable rotate) {
+        var rounds = new LeaderRounds(membership, host);
+        keyRounds = rounds;
         keyRotator = Thread.ofVirtual()
                 .name("dunlin-turner-" + membership.node())
                 .start(() -> {
                     try {
                         while (true) {
-                            rotateIfDue(rotate);
-                            host.pause().sleep(POLL_INTERVAL);
+                            rounds.await(POLL_INTERVAL, rotateIfDue(rotate));
                         }
-                    } catch (InterruptedException e) {
+                    } catch (InterruptedIOException e) {
                         // Interrupted by stop().
                     }
                 });
@@ -136,20 +140,25 @@ public final class SwarmManagers implements Managers {
      * Rotates the keys if this node is the leader and a rotation is due. The due time is stored in the Raft state, so
      * it survives a leader change. If the leader fails during a rotation, the keys are rotated twice, which is
      * harmless.
+     *
+     * @return how long there is nothing to do, unless the state or the leader changes
      */
-    private void rotateIfDue(Runnable rotate) {
+    private Duration rotateIfDue(Runnable rotate) {
         Optional<? extends ClusterStore> leader =
                 membership.manager().filter(manager -> manager.leader().equals(Optional.of(membership.node())));
         try {
-            if (leader.isPresent()
-                    && leader.get().read(ClusterState::keysDueMillis)
-                            <= host.clock().millis()) {
+            long dueMillis = leader.isPresent() ? leader.get().read(ClusterState::keysDueMillis) : NEVER;
+            if (dueMillis == NEVER) {
+                return LeaderRounds.UNTIL_EVENT;
+            }
+            if (dueMillis <= host.clock().millis()) {
                 rotate.run();
                 var _ = leader.get().change(new Command.ScheduleKeys(NEVER));
             }
         } catch (IOException e) {
             // Leadership or quorum was lost. The next leader, or a later poll, retries.
         }
+        return Duration.ZERO;
     }
 
     @Override
@@ -210,6 +219,10 @@ public final class SwarmManagers implements Managers {
         AccessReconciler rules = access;
         if (rules != null) {
             rules.stop();
+        }
+        LeaderRounds rounds = keyRounds;
+        if (rounds != null) {
+            rounds.close();
         }
         Thread rotator = keyRotator;
         if (rotator != null) {

@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;

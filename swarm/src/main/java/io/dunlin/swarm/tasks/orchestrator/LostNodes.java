@@ -3,6 +3,7 @@ package io.dunlin.swarm.tasks.orchestrator;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.overlay.FailureLog;
@@ -52,6 +53,8 @@ final class LostNodes implements AutoCloseable {
     private final Host host;
     private final Supplier<Set<String>> gossipMembers;
     private final FailureLog failureLog;
+    private final Runnable onChange;
+    private final LeaderRounds rounds;
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
@@ -60,14 +63,25 @@ final class LostNodes implements AutoCloseable {
 
     private int failures; // confined to the detector's thread
 
+    /** Whether this node is the leader of a swarm that runs tasks. Confined to the detector's thread. */
+    private boolean isWatching;
+
     private record Probe(long timeNanos, int misses) {}
 
     /**
      * Creates the detector, which does nothing until {@link #start} is called.
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
+     * @param onChange called when the set of lost nodes has changed
      */
-    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, FailureLog failureLog) {
+    LostNodes(
+            ClusterMember member,
+            Host host,
+            Supplier<Set<String>> gossipMembers,
+            FailureLog failureLog,
+            Runnable onChange) {
+        this.onChange = onChange;
+        this.rounds = new LeaderRounds(member, host);
         this.failureLog = failureLog;
         this.member = member;
         this.host = host;
@@ -88,7 +102,7 @@ final class LostNodes implements AutoCloseable {
         try {
             while (true) {
                 runRound();
-                host.pause(POLL_INTERVAL);
+                rounds.await(POLL_INTERVAL, isWatching || failures > 0 ? Duration.ZERO : LeaderRounds.UNTIL_EVENT);
             }
         } catch (InterruptedIOException e) {
             // The detector was closed.
@@ -100,7 +114,8 @@ final class LostNodes implements AutoCloseable {
         try {
             Optional<? extends ClusterStore> manager =
                     member.manager().filter(each -> each.leader().equals(Optional.of(member.node())));
-            if (manager.isPresent() && manager.get().read(ClusterState::runsTasks)) {
+            isWatching = manager.isPresent() && manager.get().read(ClusterState::runsTasks);
+            if (isWatching) {
                 probe(manager.get());
             } else {
                 probes.clear();
@@ -113,10 +128,14 @@ final class LostNodes implements AutoCloseable {
                 failureLog.raise(PROBING, e);
             }
         }
+        Set<String> before = lost;
         lost = probes.entrySet().stream()
                 .filter(each -> each.getValue().misses() >= MAX_MISSES)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
+        if (!lost.equals(before)) {
+            onChange.run();
+        }
     }
 
     private void probe(ClusterStore manager) throws IOException {
@@ -153,6 +172,7 @@ final class LostNodes implements AutoCloseable {
 
     @Override
     public void close() {
+        rounds.close();
         thread.interrupt();
     }
 }

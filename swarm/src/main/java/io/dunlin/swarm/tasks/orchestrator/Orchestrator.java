@@ -4,6 +4,7 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.UpdateProgress;
@@ -64,10 +65,10 @@ import java.util.stream.Stream;
  * {@link #failures} until its cause is resolved.
  */
 public final class Orchestrator implements AutoCloseable {
-    /** The interval between reconciliation rounds. A round is very cheap if the cluster state has not changed. */
+    /** The minimum interval between reconciliation rounds. A converged swarm needs none until something changes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The interval between reconciliation rounds on a node that is not the leader. */
+    /** The minimum interval between reconciliation rounds on a node that is not the leader. */
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
@@ -97,6 +98,7 @@ public final class Orchestrator implements AutoCloseable {
     private final LostNodes lost;
     private final FailureLog schedulerErrors;
     private final FailureLog serviceErrors;
+    private final LeaderRounds rounds;
     private final Thread thread;
 
     // The following fields are confined to the orchestrator's thread.
@@ -107,6 +109,8 @@ public final class Orchestrator implements AutoCloseable {
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
     private Set<String> restarting = Set.of();
+    private boolean isActive;
+    private Duration idleFor = Duration.ZERO;
     private long activeSince;
     private long lastSuccess;
     private Map<String, String> waiting = new HashMap<>();
@@ -139,7 +143,8 @@ public final class Orchestrator implements AutoCloseable {
         this.log = log;
         this.schedulerErrors = new FailureLog(log);
         this.serviceErrors = new FailureLog(log);
-        this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
+        this.rounds = new LeaderRounds(member, host);
+        this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors, rounds::wake);
         this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
         this.reaper = new TemporaryNodeReaper(host, log);
         this.lastSuccess = host.nanoClock().getAsLong();
@@ -170,11 +175,25 @@ public final class Orchestrator implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                host.pause(runRound() ? POLL_INTERVAL : IDLE_POLL_INTERVAL);
+                Duration interval = runRound() ? POLL_INTERVAL : IDLE_POLL_INTERVAL;
+                rounds.await(interval, idleFor);
             }
         } catch (InterruptedIOException e) {
             // The orchestrator was closed.
         }
+    }
+
+    /** Restarts the timeouts that every round would have restarted while the orchestrator was asleep. */
+    private void skipIdleRounds() {
+        lastSuccess = host.nanoClock().getAsLong();
+        if (!isActive) {
+            activeSince = lastSuccess;
+        }
+    }
+
+    /** Returns how long the latest round's result holds unless the state, the leader or the lost nodes change. */
+    Duration idleFor() {
+        return idleFor;
     }
 
     /**
@@ -182,23 +201,30 @@ public final class Orchestrator implements AutoCloseable {
      * for {@link #IDLE_POLL_INTERVAL}.
      */
     public boolean runRound() {
+        if (idleFor.isPositive()) {
+            skipIdleRounds();
+        }
+        idleFor = Duration.ZERO;
         try {
             Optional<? extends ClusterStore> manager = member.manager();
             Optional<String> leader = manager.flatMap(ClusterStore::leader);
             boolean isLeading = leader.filter(member.node()::equals).isPresent();
             Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
-            if (!isLeading || !manager.get().read(ClusterState::runsTasks)) {
+            isActive = isLeading && manager.get().read(ClusterState::runsTasks);
+            if (!isActive) {
                 lastInputs = PlanInputs.UNKNOWN;
                 timers = new TaskTimers(host.nanoClock());
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
                 reaper.reset();
                 succeeded();
+                idleFor = awaited.isEmpty() ? LeaderRounds.UNTIL_EVENT : Duration.ZERO;
                 return isLeading;
             }
             reaper.run(manager.get(), lost.current());
             schedule(manager.get(), awaited);
             succeeded();
+            idleFor = timeUntilDue(manager.get(), awaited);
         } catch (IOException | RuntimeException | Error e) {
             lastInputs = PlanInputs.UNKNOWN;
             boolean isPersistent = host.nanoClock().getAsLong() - lastSuccess > ELECTION_GRACE.toNanos();
@@ -207,6 +233,22 @@ public final class Orchestrator implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** Returns the time until the next plan is due, or zero while any other timeout is running. */
+    private Duration timeUntilDue(ClusterStore manager, Set<String> awaited) throws IOException {
+        long planned = lastInputs.changes();
+        if (!awaited.isEmpty()
+                || !lost.current().isEmpty()
+                || timers.awaitsAcknowledgment()
+                || host.nanoClock().getAsLong() - activeSince <= CAPACITY_TIMEOUT.toNanos()
+                || manager.read(state ->
+                        state.changes() != planned || state.temporaryNodes().isRotationPending())) {
+            return Duration.ZERO;
+        }
+        return nextPlanAt == Long.MAX_VALUE
+                ? LeaderRounds.UNTIL_EVENT
+                : Duration.ofNanos(Math.max(0, nextPlanAt - host.nanoClock().getAsLong()));
     }
 
     private void succeeded() {
@@ -349,6 +391,7 @@ public final class Orchestrator implements AutoCloseable {
     @Override
     public void close() {
         lost.close();
+        rounds.close();
         thread.interrupt();
     }
 }

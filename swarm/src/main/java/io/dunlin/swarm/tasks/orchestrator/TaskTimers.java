@@ -182,6 +182,11 @@ final class TaskTimers {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether a node has yet to acknowledge a request, so that it may become unresponsive. */
+    boolean awaitsAcknowledgment() {
+        return timers.values().stream().anyMatch(timer -> timer.generation == generation && timer.isUnacknowledged());
+    }
+
     /** Returns the observations of each task, keyed by task ID. */
     Map<String, Observed.Task> observed() {
         long now = nanoClock.getAsLong();

@@ -1,6 +1,7 @@
 package io.dunlin.swarm.tasks.supervisor;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.lb.Readiness;
@@ -11,7 +12,6 @@ import io.dunlin.swarm.readiness.ServicePorts;
 import io.dunlin.swarm.readiness.TaskHealth;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.TaskAttachments;
-import io.dunlin.swarm.tasks.Wakeup;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

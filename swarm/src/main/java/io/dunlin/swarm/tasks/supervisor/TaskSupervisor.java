@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.supervisor;
 
+import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
@@ -13,7 +14,6 @@ import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
 import io.dunlin.swarm.tasks.TaskAttachments;
 import io.dunlin.swarm.tasks.TaskReports;
-import io.dunlin.swarm.tasks.Wakeup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.dunlin.swarm.tasks.orchestrator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
@@ -123,6 +124,47 @@ class OrchestratorTest {
         swarm.time.advance(Duration.ofMillis(1001));
         round();
         assertThat(nodesOfDesiredTasks()).containsExactly(b.node(), b.node());
+    }
+
+    @Test
+    void theWaitForCapacityStartsWithTheFirstServiceHoweverLongTheLeaderHasSlept() {
+        var fresh = new SteppedSwarm(ClusterState.TASKS_LEVEL - 1);
+        MemoryClusterMember worker = fresh.join("b", Role.WORKER);
+        orchestrator = orchestrator(fresh.leader, fresh.host);
+        round();
+        assertThat(orchestrator.idleFor()).isEqualTo(LeaderRounds.UNTIL_EVENT);
+
+        fresh.time.advance(LeaderRounds.UNTIL_EVENT);
+        fresh.commit(fresh.leader, new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
+        var capacity = new NodeCapacity(List.of(TaskSpec.PROGRAM), Resources.NONE);
+        fresh.commit(worker, new Command.ReportCapacity(worker.node(), capacity));
+        fresh.createService(V1, Replicas.of(2));
+        round();
+        assertThat(fresh.tasks()).isEmpty();
+
+        fresh.time.advance(Duration.ofMillis(1001));
+        round();
+        assertThat(fresh.tasks()).hasSize(2);
+    }
+
+    @Test
+    void theLeaderSleepsOnlyWhileNoNodeIsLostOrOwesAnAcknowledgment() {
+        create(Replicas.of(3));
+        round();
+        swarm.time.advance(Duration.ofSeconds(2));
+        round();
+        assertThat(orchestrator.idleFor()).isZero();
+
+        converge();
+        swarm.time.advance(Duration.ofMinutes(5));
+        converge();
+        assertThat(orchestrator.idleFor()).isEqualTo(LeaderRounds.UNTIL_EVENT);
+
+        agents.remove(c);
+        gossipMembers.remove("c");
+        c.crash();
+        converge();
+        assertThat(orchestrator.idleFor()).isZero();
     }
 
     @Test

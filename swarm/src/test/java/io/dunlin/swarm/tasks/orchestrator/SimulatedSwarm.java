@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
+import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.scheduler.UpdateProgress;
@@ -52,6 +53,8 @@ final class SimulatedSwarm {
     private final MemoryClusterMember manager;
     private final Map<String, String> traced = new HashMap<>();
     private long tracedChanges;
+    private List<Object> lastInputs = List.of();
+    private long idleUntil;
     private Orchestrator orchestrator;
 
     SimulatedSwarm(Lockstep time, int workers) {
@@ -81,10 +84,27 @@ final class SimulatedSwarm {
     private void round() {
         aroundRound.accept(() -> {
             orchestrator.lostNodes().runRound();
-            var _ = orchestrator.runRound();
+            runRoundUnlessIdle();
         });
         traceChanges();
         time.after(ROUND_MILLIS, this::round);
+    }
+
+    /** Skips the rounds that the orchestrator sleeps through, so that a history fails if it sleeps past a deadline. */
+    private void runRoundUnlessIdle() {
+        long now = time.host.nanoClock().getAsLong();
+        List<Object> inputs = List.of(
+                orchestrator,
+                read(ClusterState::changes),
+                orchestrator.lostNodes().current(),
+                manager.problem());
+        if (now >= idleUntil || !inputs.equals(lastInputs)) {
+            var _ = orchestrator.runRound();
+            lastInputs = inputs;
+            idleUntil = orchestrator.idleFor().equals(LeaderRounds.UNTIL_EVENT)
+                    ? Long.MAX_VALUE
+                    : now + orchestrator.idleFor().toNanos();
+        }
     }
 
     /** Returns the orchestrator's errors, which no history may cause. */

@@ -1,6 +1,5 @@
-package io.dunlin.swarm.tasks;
+package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.manager.Host;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
