@@ -3,6 +3,7 @@ package io.dunlin.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
@@ -44,6 +45,18 @@ class DaemonTest {
 
     private static List<String> networks(Daemon daemon) {
         return daemon.node().networks().stream().map(each -> each.spec().name()).toList();
+    }
+
+    @Test
+    void accessRulesSurviveARestart() throws IOException {
+        AccessPolicy policy = AccessPolicy.allowFrom("api:5432");
+        try (Daemon daemon = start(write(1, 1500, BACKEND))) {
+            daemon.node().networks().getFirst().policies().set("db", policy);
+        }
+
+        try (Daemon daemon = start(write(1, 1500, BACKEND))) {
+            assertThat(daemon.node().networks().getFirst().policies().get("db")).isEqualTo(policy);
+        }
     }
 
     @Test

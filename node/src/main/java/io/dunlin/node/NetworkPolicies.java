@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Names of services are compared ignoring case. Thread-safe.
  *
  * <p>A policy belongs to the name of a service, and does not depend on the service or on the node that set it. It lasts
- * until it is replaced, as long as any node is attached to the network. If nodes set different policies concurrently,
+ * until it is replaced, as long as any node is attached to the network or has {@linkplain NodeOptions#policyFile(java.nio.file.Path)
+ * stored} it. If nodes set different policies concurrently,
  * all converge on the latest one. In a swarm, the managers decide the policies of the swarm's services.
  */
 public final class NetworkPolicies {
@@ -77,8 +78,11 @@ public final class NetworkPolicies {
                         "cannot set the rules of service \"" + service + "\": " + describeOutdated(outdated));
             }
             gossiped.set(name, policy, node.wallClock().getAsLong());
-            guardAll();
+            changed();
         });
+        if (!Thread.holdsLock(node.lock())) {
+            node.policyStore().flush();
+        }
     }
 
     /**
@@ -89,7 +93,7 @@ public final class NetworkPolicies {
         String name = nameOf(service);
         if (!isClosed && !attempted.equals(previous) && gossiped.get(name).equals(attempted)) {
             gossiped.set(name, previous, node.wallClock().getAsLong());
-            guardAll();
+            changed();
         }
     }
 
@@ -146,6 +150,15 @@ public final class NetworkPolicies {
     }
 
     /**
+     * Applies the stored policies, and then those that gossip has delivered, before the network has endpoints. The caller
+     * must be inside {@link NodeContext#change}.
+     */
+    void open() {
+        node.policyStore().restore(network.spec().name(), gossiped);
+        learn();
+    }
+
+    /**
      * Applies the policies that gossip has delivered. It reads the gossip table itself, which is never behind the queue
      * of updates, so an endpoint is not learned before the policies that arrived with it. The caller must be inside
      * {@link NodeContext#change}.
@@ -160,7 +173,7 @@ public final class NetworkPolicies {
         if (rows != learnedRows) {
             learnedRows = rows;
             if (gossiped.learn(rows, this::hasLocalBackend)) {
-                guardAll();
+                changed();
             }
         }
     }
@@ -189,6 +202,7 @@ public final class NetworkPolicies {
     void close() {
         isClosed = true;
         gossiped.withdraw();
+        node.policyStore().detached(network.spec().name());
     }
 
     /** Returns the reasons why the network's policies are not enforced as they were written. */
@@ -206,6 +220,11 @@ public final class NetworkPolicies {
         return details.isEmpty()
                 ? List.of()
                 : List.of(new Problem(Problem.SERVICE, subject(), String.join("; ", details)));
+    }
+
+    private void changed() {
+        node.policyStore().save(network.spec().name(), gossiped);
+        guardAll();
     }
 
     private void guardAll() {

@@ -20,6 +20,7 @@ import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.policy.Guards;
 import io.dunlin.node.probes.PathProber;
 import io.dunlin.node.services.KnownServices;
+import io.dunlin.node.services.PolicyStore;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.node.workers.Devices;
 import io.dunlin.tcp.BufferBudget;
@@ -75,6 +76,7 @@ final class NodeContext {
     private final ExternalClients clients;
     private final IsolatedEndpoints isolated;
     private final Guards guards;
+    private final PolicyStore policyStore;
     private final NodeMulticast multicast;
     private final Identities identities = new Identities();
     private final StandIns standIns = new StandIns();
@@ -115,6 +117,7 @@ final class NodeContext {
             PortPolicy ports,
             GatewayRules gatewayRules,
             BufferBudget bufferBudget,
+            PolicyStore policyStore,
             int underlayMtu,
             Platform platform,
             LongSupplier nanoClock,
@@ -132,6 +135,7 @@ final class NodeContext {
         this.wallClock = wallClock;
         this.entropy = entropy;
         this.bufferBudget = bufferBudget;
+        this.policyStore = policyStore;
         this.errors = new ErrorLog(config.name(), nanoClock);
         var refusals = new RejectionLog(config.name());
         this.services =
@@ -376,6 +380,10 @@ final class NodeContext {
     /** Returns the local endpoints that have access rules. The caller must hold the lock, except to read counts. */
     Guards guards() {
         return guards;
+    }
+
+    PolicyStore policyStore() {
+        return policyStore;
     }
 
     NodeMulticast multicast() {

@@ -103,7 +103,7 @@ final class NodeNetworks {
         node.multicast().opened(network);
         node.route(network.plan()::writeRoutes);
         node.services().opened(network.vni(), network.zone(), network.addresses());
-        network.policies().learn();
+        network.policies().open();
         return network;
     }
 

@@ -2,11 +2,15 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.services.PolicyStore;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +26,8 @@ public final class NodeOptions {
             0,
             PortPolicy.AUTO,
             RelayOptions.DEFAULT,
-            LinkOptions.DEFAULT);
+            LinkOptions.DEFAULT,
+            null);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -34,6 +39,7 @@ public final class NodeOptions {
     private final PortPolicy ports;
     private final RelayOptions relay;
     private final LinkOptions links;
+    private final @Nullable Path policyFile;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
@@ -42,7 +48,9 @@ public final class NodeOptions {
             long bufferLimit,
             PortPolicy ports,
             RelayOptions relay,
-            LinkOptions links) {
+            LinkOptions links,
+            @Nullable Path policyFile) {
+        this.policyFile = policyFile;
         this.ports = ports;
         this.relay = relay;
         this.links = links;
@@ -57,7 +65,7 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links);
+        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -78,7 +86,7 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links);
+        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile);
     }
 
     /**
@@ -98,13 +106,21 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
-        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links);
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links, policyFile);
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
     public NodeOptions ports(PortPolicy policy) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, Objects.requireNonNull(policy), relay, links);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                Objects.requireNonNull(policy),
+                relay,
+                links,
+                policyFile);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -115,7 +131,14 @@ public final class NodeOptions {
     /** Sets the limits on the traffic that the node relays between other members. */
     public NodeOptions relay(RelayOptions limits) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, Objects.requireNonNull(limits), links);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                Objects.requireNonNull(limits),
+                links,
+                policyFile);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -126,12 +149,45 @@ public final class NodeOptions {
     /** Sets the TLS port and the proxy for the TCP links of nodes that cannot be dialed. */
     public NodeOptions links(LinkOptions settings) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, Objects.requireNonNull(settings));
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                Objects.requireNonNull(settings),
+                policyFile);
     }
 
     /** Returns the settings for TCP links. */
     public LinkOptions links() {
         return links;
+    }
+
+    /**
+     * Stores the {@linkplain NetworkPolicies access policies} that the node sets or learns through gossip, so that they
+     * guard its endpoints from their first packet after a restart. By default they are kept only in memory.
+     *
+     * <p>The file and its directory are created with the first rule. A write that fails is retried, and reported in
+     * {@link OverlayNode#health}. A damaged file makes {@link OverlayNode#start} fail.
+     *
+     * @param file a file that no other node uses
+     */
+    public NodeOptions policyFile(Path file) {
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, Objects.requireNonNull(file));
+    }
+
+    /** Returns the file in which the node stores access policies, or empty if it stores none. */
+    public Optional<Path> policyFile() {
+        return Optional.ofNullable(policyFile);
+    }
+
+    /** Reads the stored policies. Only its gossip label and whether it is a swarm tell one cluster from another. */
+    PolicyStore loadPolicies(NodeConfig config, boolean isInSwarm) throws IOException {
+        GossipConfig gossip = config.gossip();
+        return PolicyStore.load(
+                policyFile, (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label()));
     }
 
     BufferBudget newBufferBudget() {
@@ -149,7 +205,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links);
+        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile);
     }
 
     /** Returns the gateway rules with the node's data-path, gossip and TLS ports blocked. */
@@ -214,12 +270,13 @@ public final class NodeOptions {
                 && bufferLimit == that.bufferLimit
                 && ports == that.ports
                 && relay.equals(that.relay)
-                && links.equals(that.links);
+                && links.equals(that.links)
+                && Objects.equals(policyFile, that.policyFile);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links);
+        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile);
     }
 
     @Override
@@ -228,6 +285,7 @@ public final class NodeOptions {
                 + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit)
                 + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
                 + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
-                + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links);
+                + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
+                + (policyFile == null ? "" : ", policy file " + policyFile);
     }
 }

@@ -149,6 +149,7 @@ public final class OverlayNode implements AutoCloseable {
                     options.ports(),
                     options.gatewayOf(config),
                     options.newBufferBudget(),
+                    options.loadPolicies(config, managers != null),
                     underlayMtu,
                     platform,
                     nanoClock,
@@ -175,6 +176,9 @@ public final class OverlayNode implements AutoCloseable {
                     System::currentTimeMillis));
             report.include(cluster.traversal()::problems);
             report.include(context.multicast()::problems);
+            report.include(() -> context.policyStore().failure().stream()
+                    .map(detail -> new Problem(Problem.ERROR, "policy file", detail))
+                    .toList());
             cluster.start(this::learn);
         } catch (IOException | RuntimeException e) {
             shutdown.run();
@@ -588,6 +592,7 @@ public final class OverlayNode implements AutoCloseable {
     public void close() throws IOException {
         networks.sockets().shutDown(endpoints());
         cluster.stop();
+        context.policyStore().close();
         synchronized (context.lock()) {
             if (closed) {
                 return;

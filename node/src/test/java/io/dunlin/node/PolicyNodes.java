@@ -60,10 +60,16 @@ final class PolicyNodes implements AutoCloseable {
     }
 
     OverlayNode start(int number) throws IOException {
+        return start(number, NodeOptions.DEFAULT);
+    }
+
+    OverlayNode start(int number, NodeOptions options) throws IOException {
         String name = "n" + number;
-        OverlayNode node = loopback.start(loopback.config(name, address(number))
-                .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of())))
-                .gossip(gossip(name)));
+        OverlayNode node = loopback.start(
+                loopback.config(name, address(number))
+                        .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of())))
+                        .gossip(gossip(name)),
+                options);
         nodes.add(node);
         return node;
     }

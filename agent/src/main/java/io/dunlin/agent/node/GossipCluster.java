@@ -164,7 +164,12 @@ final class GossipCluster implements Cluster {
 
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
-        return OverlayNode.start(plan.node(), plan.options());
+        return OverlayNode.start(
+                plan.node(),
+                options.state()
+                        .map(state -> plan.options()
+                                .policyFile(state.resolve(plan.node().name() + ".policies")))
+                        .orElse(plan.options()));
     }
 
     @Override

@@ -139,7 +139,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 plan,
                 next,
                 each -> RunningNode.start(
-                                blockForWorkloads(each),
+                                storePolicies(blockForWorkloads(each)),
                                 next,
                                 swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
                                 controlSocket,
@@ -156,6 +156,11 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private RunningNode reportEngineApi(RunningNode running) {
         running.node().health().include(engineApi::problems);
         return running;
+    }
+
+    /** The file is named after the node, because nodes outside a swarm may share a state directory. */
+    private NodePlan storePolicies(NodePlan plan) {
+        return plan.options(plan.options().policyFile(directory.resolve(name + ".policies")));
     }
 
     private NodePlan blockForWorkloads(NodePlan plan) {

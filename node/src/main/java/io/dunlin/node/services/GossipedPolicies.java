@@ -76,6 +76,16 @@ public final class GossipedPolicies {
         return Set.copyOf(known.keySet());
     }
 
+    /** Returns a snapshot of the known revisions by service, including the removals. */
+    Map<String, PolicyRevision> revisions() {
+        return Map.copyOf(known);
+    }
+
+    /** Adopts and announces stored revisions. Call this before any other revision is known. */
+    void restore(Map<String, PolicyRevision> stored) {
+        stored.forEach(this::adopt);
+    }
+
     /**
      * Replaces a service's policy, and announces it.
      *
