@@ -93,6 +93,7 @@ class ArchitectureTest {
             "NetworkEgress",
             "NetworkPolicies",
             "NetworkPorts",
+            "NetworkRemotes",
             "NetworkServices",
             "NetworkUpkeep",
             "NodeCluster",

@@ -1,7 +1,5 @@
 package io.dunlin.node;
 
-import static java.util.stream.Collectors.toMap;
-
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.background.RareEvents;
@@ -54,10 +52,10 @@ public final class OverlayNetwork implements AutoCloseable {
     private final NetworkPolicies policies;
     private final NetworkEgress egress;
     private final NetworkPorts ports;
+    private final NetworkRemotes remotes;
 
     // Guarded by the node's lock.
     private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
-    private final Map<String, RemoteEndpoint> remotes = new LinkedHashMap<>();
     private final Map<IpAddress, String> owners = new HashMap<>();
     private final Set<String> attaching = new HashSet<>();
 
@@ -86,6 +84,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.policies = new NetworkPolicies(node, this);
         this.egress = new NetworkEgress(node, this);
         this.ports = new NetworkPorts(node, this);
+        this.remotes = new NetworkRemotes(node, this);
     }
 
     /** Returns the specification, including the allocated VNI and subnets. */
@@ -180,7 +179,7 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Returns the statically configured endpoints behind other VTEPs. */
     public List<RemoteEndpoint> remotes() {
         synchronized (node.lock()) {
-            return List.copyOf(remotes.values());
+            return remotes.all();
         }
     }
 
@@ -353,7 +352,7 @@ public final class OverlayNetwork implements AutoCloseable {
      * Assigns addresses to a local or statically configured endpoint. If another node announces an endpoint with the
      * same address, the assignment made here takes precedence.
      */
-    private void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
+    void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         for (IpAddress address : addresses) {
             owners.put(address, owner);
             node.route(table -> table.putRoute(vni, address, route.apply(address)));
@@ -380,44 +379,7 @@ public final class OverlayNetwork implements AutoCloseable {
      * @throws IllegalStateException as for {@link #remote}
      */
     public List<RemoteEndpoint> remotes(List<RemoteSpec> specs) {
-        var known = new ArrayList<RemoteEndpoint>(specs.size());
-        return node.change(() -> {
-            try {
-                specs.forEach(each -> known.add(addRemote(each)));
-                node.addresses()
-                        .claimStatic(
-                                spec.name(), specs.stream().collect(toMap(RemoteSpec::name, RemoteSpec::addresses)));
-                return List.copyOf(known);
-            } catch (RuntimeException e) {
-                known.forEach(this::removeRemote);
-                throw e;
-            }
-        });
-    }
-
-    /** Adds one static remote endpoint. Must be called inside {@link NodeContext#change}. */
-    private RemoteEndpoint addRemote(RemoteSpec remote) {
-        IpAddress vtep = requireVtep(remote);
-        if (remote.addresses().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\" has no address: specify one in " + spec.subnets());
-        }
-        requireFree(remote.name(), remote.addresses());
-        var known = new RemoteEndpoint(this, remote);
-        remotes.put(remote.name(), known);
-        MacAddress mac = remote.mac();
-        var route = mac == null ? new Route.Remote(vtep) : new Route.Remote(vtep, mac.bits());
-        assign(remote.name(), remote.addresses(), _ -> route);
-        node.multicast().countRemote(this, remote, 1);
-        node.services().attached("", remote.name(), recordOf(remote));
-        return known;
-    }
-
-    /** Returns an endpoint record for a static remote endpoint. The record is used only for DNS resolution. */
-    private EndpointRecord recordOf(RemoteSpec remote) {
-        List<IpAddress> some =
-                remote.addresses().stream().limit(EndpointRecord.MAX_ADDRESSES).toList();
-        return new EndpointRecord(vni, 0, some);
+        return remotes.add(specs);
     }
 
     /**
@@ -537,49 +499,16 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
-    void removeRemote(RemoteEndpoint remote) {
-        node.change(() -> {
-            if (remotes.remove(remote.spec().name(), remote)) {
-                node.multicast().countRemote(this, remote.spec(), -1);
-                node.services().detached("", remote.spec().name(), recordOf(remote.spec()));
-                release(remote.spec().addresses());
-                node.addresses().detach(spec.name(), remote.spec().name());
-            }
-        });
-    }
-
     /**
      * Releases addresses. If another node announces an endpoint with one of these addresses, traffic is then routed to
      * that endpoint.
      */
-    private void release(List<IpAddress> addresses) {
+    void release(List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             owners.remove(address);
             node.route(table -> table.removeRoute(vni, address));
         }
         node.peers().released(vni, addresses);
-    }
-
-    private IpAddress requireVtep(RemoteSpec remote) {
-        IpAddress vtep = remote.vtep();
-        if (vtep == null) {
-            throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\" has no VTEP: specify the underlay address of its VTEP");
-        }
-        if (vtep.toInetAddress().isMulticastAddress() || vtep.toInetAddress().isAnyLocalAddress()) {
-            throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\": VTEP " + vtep + " is not a unicast address");
-        }
-        IpAddress own = node.dataPath();
-        if (vtep.equals(own)) {
-            throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
-                    + " is this node's own address: attach the endpoint instead");
-        }
-        if (vtep.isIpv4() != own.isIpv4()) {
-            throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
-                    + " and the node's data-path address " + own + " have different IP versions");
-        }
-        return vtep;
     }
 
     void requireOpen() {
@@ -588,9 +517,9 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
-    private void requireFree(String name, List<IpAddress> addresses) {
+    void requireFree(String name, List<IpAddress> addresses) {
         requireOpen();
-        if (endpoints.containsKey(name) || remotes.containsKey(name)) {
+        if (endpoints.containsKey(name) || remotes.contains(name)) {
             throw new IllegalStateException("network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
         }
         for (IpAddress address : addresses) {
@@ -677,7 +606,7 @@ public final class OverlayNetwork implements AutoCloseable {
             closed = true;
             services.close();
             policies.close();
-            List.copyOf(remotes.values()).forEach(this::removeRemote);
+            remotes.all().forEach(remotes::remove);
             IOException failure = null;
             for (Endpoint endpoint : new ArrayList<>(endpoints.values()).reversed()) {
                 try {

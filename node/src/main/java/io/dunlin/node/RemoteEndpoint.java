@@ -2,11 +2,11 @@ package io.dunlin.node;
 
 /** A statically configured endpoint behind another VTEP. {@link #close} removes it from the node. Thread-safe. */
 public final class RemoteEndpoint implements AutoCloseable {
-    private final OverlayNetwork network;
+    private final NetworkRemotes owner;
     private final RemoteSpec spec;
 
-    RemoteEndpoint(OverlayNetwork network, RemoteSpec spec) {
-        this.network = network;
+    RemoteEndpoint(NetworkRemotes owner, RemoteSpec spec) {
+        this.owner = owner;
         this.spec = spec;
     }
 
@@ -18,6 +18,6 @@ public final class RemoteEndpoint implements AutoCloseable {
     /** Removes this remote endpoint from the node. Idempotent. */
     @Override
     public void close() {
-        network.removeRemote(this);
+        owner.remove(this);
     }
 }

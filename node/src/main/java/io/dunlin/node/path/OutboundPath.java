@@ -1,11 +1,9 @@
 package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowSweep;
-import io.dunlin.lb.dns.NameStreams;
 import io.dunlin.node.capture.Tap;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.transit.Transit;
-import io.dunlin.vxlan.EchoAnswer;
 import io.dunlin.vxlan.FlowHash;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.IpCheck;
@@ -41,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *       it has one.
  *   <li>{@link PolicyFilter}, in networks with access rules, tracks flows and refuses what the rules do not allow.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU, which {@link PeerMtus} computes for remote VTEPs.
- *   <li>{@link EchoAnswer} and {@link GatewayDns} respond to pings and DNS queries for the gateway address; other
+ *   <li>{@link GatewayStage} responds to pings and DNS queries for the gateway address; other
  *       packets to that address are rejected.
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
  *   <li>{@link Ipv6Fragments} splits an IPv6 packet whose path cannot carry 1280 bytes.
@@ -78,7 +76,7 @@ public final class OutboundPath {
     private final PathMtus mtus;
     private final PeerMtus peerMtus;
     private final Ipv6Fragments fragments = new Ipv6Fragments();
-    private final @Nullable GatewayDns names;
+    private final GatewayStage gateway;
 
     /** Null until the node has a multicast network. */
     private @Nullable MulticastStage multicast;
@@ -148,8 +146,8 @@ public final class OutboundPath {
         this.icmpErrors = icmpErrors;
         this.mtus = mtus;
         this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
-        this.names = names;
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
+        this.gateway = new GatewayStage(batch, egress, counters, names);
         this.policy = new PolicyFilter(batch, services, egress);
     }
 
@@ -372,7 +370,7 @@ public final class OutboundPath {
             route = toClient(i, vni, table, nowNanos);
         }
         if (route == null) {
-            if (names != null && finishDns(i, own, names.intercept(batch, i, own.device(), network, nowNanos))) {
+            if (gateway.interceptsDns(i, own, network, nowNanos)) {
                 return;
             }
             route = PacketRoute.defaultRoute(batch, i, vni, table);
@@ -385,7 +383,7 @@ public final class OutboundPath {
             case Route.Drop drop -> batch.drop(i, drop.reason());
             case Route.Gateway _ -> {
                 if (fits(i, own, network, nowNanos)) {
-                    answerForGateway(i, own, network, nowNanos);
+                    gateway.answer(i, own, network, nowNanos);
                 }
             }
             case Route.Local local -> {
@@ -478,48 +476,6 @@ public final class OutboundPath {
                 yield false;
             }
         };
-    }
-
-    private void answerForGateway(int i, Route.Local own, ForwardingTable.Network network, long nowNanos) {
-        if (EchoAnswer.answer(batch, i)) {
-            counters.add(Counter.ECHO_ANSWERED, 1);
-            egress.toDevice(i, own);
-            return;
-        }
-        if (names == null || !finishDns(i, own, names.answer(batch, i, own.device(), network, nowNanos))) {
-            rejectForGateway(i, own);
-        }
-    }
-
-    /**
-     * Acts on the outcome of the gateway's DNS server. Returns whether it handled the packet, either immediately or
-     * asynchronously.
-     */
-    private boolean finishDns(int i, Route.Local own, GatewayDns.Outcome outcome) {
-        return switch (outcome) {
-            case ANSWERED -> {
-                egress.toDevice(i, own);
-                yield true;
-            }
-            case TAKEN -> {
-                egress.consume(i);
-                yield true;
-            }
-            case NO_NAME -> false;
-        };
-    }
-
-    /**
-     * Rejects a packet to the gateway address that is neither a ping nor a DNS query. A TCP connection is reset, so
-     * that the application does not wait for a timeout.
-     */
-    private void rejectForGateway(int i, Route.Local own) {
-        if (NameStreams.refuseOtherPort(batch, i)) {
-            counters.drop(DropReason.GATEWAY); // Count the original packet as dropped. Its buffer now holds the RST.
-            egress.toDevice(i, own);
-        } else {
-            batch.drop(i, DropReason.GATEWAY);
-        }
     }
 
     private boolean fits(int i, Route.Local own, ForwardingTable.Network network, long nowNanos) {
