@@ -88,7 +88,7 @@ public final class Caller {
 
     /**
      * Returns whether the network is encrypted, so that every packet from another node is authenticated. In a plain
-     * network, whoever can forge packets on the underlay can impersonate any endpoint of another node.
+     * network, an attacker who can forge packets on the underlay can impersonate any endpoint of another node.
      */
     public boolean isEncrypted() {
         return isEncrypted;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>A policy is shared by all nodes, and the latest write wins. This class therefore writes only what has changed in the
  * desired state. In particular, a definition without rules does not remove the rules that another node has set. The
- * policies of a swarm's services come from its managers, and are left alone.
+ * policies of a swarm's services come from its managers, and are not changed.
  */
 final class AppliedPolicies {
     private final OverlayNetwork network;
@@ -31,7 +31,7 @@ final class AppliedPolicies {
     /**
      * The policies of a network that the node is about to leave, for the case that the same change joins it again.
      *
-     * @param inForce the policies that were in force, whoever set them
+     * @param inForce the policies that were in force, from any source
      * @param applied those that came from the desired state
      */
     record Snapshot(Map<String, AccessPolicy> inForce, Map<String, AccessPolicy> applied) {}

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Before an endpoint is attached, on the attaching thread. Every endpoint of a swarm node first gets its addresses
  *       from the node's view, which may be the stored one. A backend is therefore guarded from its first packet,
- *       whoever attaches it, and also if Docker's driver reattaches a container before the node has adopted its task.
+ *       however it is attached, even if Docker's driver reattaches a container before the node has adopted its task.
  *   <li>Whenever the view changes, on a dedicated thread. The thread that delivers the view must not wait for the node's
  *       lock, and the one that applies services may be blocked by an endpoint.
  * </ol>
