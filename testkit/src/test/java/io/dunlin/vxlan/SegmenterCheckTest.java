@@ -139,7 +139,7 @@ class SegmenterCheckTest {
     @ParameterizedTest(name = "from {0} at {1}: {2}")
     @CsvSource({
         "20, 26, true",
-        "0, 0, true",
+        "0, 0, false",
         "0, 1306, true",
         "1306, 1306, true",
         "0, 1307, false",
@@ -162,6 +162,30 @@ class SegmenterCheckTest {
                 }
                 Segmenter.check(one.batch, 0);
                 assertThat(one.batch.dropReason(0)).isEqualTo(taken ? null : DropReason.OFFLOAD);
+            }
+        }
+    }
+
+    static Stream<Arguments> checksumPositions() {
+        return Stream.of(
+                Arguments.of(ipv4().carrying(UDP).bytes(), 26),
+                Arguments.of(ipv4().carrying(TCP).bytes(), 36),
+                Arguments.of(
+                        ipv4().carrying(Transport.icmp(8, 0, 0, payload(8))).bytes(), 22),
+                Arguments.of(ipv6().carrying(UDP).bytes(), 46),
+                Arguments.of(ipv6().carrying(TCP).bytes(), 56));
+    }
+
+    /** Otherwise a workload could change its source address or destination port after the node has checked them. */
+    @ParameterizedTest(name = "{index}: checksum at {1}")
+    @MethodSource("checksumPositions")
+    void refusesAChecksumThatWouldOverwriteTheHeadersBeforeItsField(byte[] packet, int field) {
+        for (int at = 0; at <= field; at++) {
+            try (OnePacket one = OnePacket.checked(packet)) {
+                int start = one.batch.start(0);
+                one.batch.setChecksumPartial(0, start + at, start + at);
+                Segmenter.check(one.batch, 0);
+                assertThat(one.batch.dropReason(0)).as("at %d", at).isEqualTo(at == field ? null : DropReason.OFFLOAD);
             }
         }
     }

@@ -51,6 +51,9 @@ class SegmenterFuzzTest {
             if (!batch.isSuperPacket(0)) {
                 Segmenter.completeChecksum(batch, 0);
                 assertThat(one.bytes()).hasSize(packet.length);
+                if (batch.transport(0) != PacketBatch.NO_TRANSPORT) {
+                    assertThat(one.bytes()).startsWith(Arrays.copyOf(packet, batch.transport(0) - batch.start(0)));
+                }
                 return;
             }
             Segmenter.cut(batch, 0, 46);

@@ -35,6 +35,9 @@ public final class Segmenter {
 
     private static final int LAST_SEGMENT_FLAGS = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
+    private static final int ICMP_CHECKSUM = 2;
+    private static final int PORTS_LENGTH = 4;
+
     private Segmenter() {}
 
     /**
@@ -43,7 +46,7 @@ public final class Segmenter {
      * packet.
      */
     public static void check(PacketBatch batch, int index) {
-        if (batch.isChecksumPartial(index) && !isChecksumInBounds(batch, index)) {
+        if (batch.isChecksumPartial(index) && !(isChecksumInBounds(batch, index) && sparesHeaders(batch, index))) {
             batch.drop(index, DropReason.OFFLOAD);
         } else if (batch.isSuperPacket(index)) {
             if (!isSegmentable(batch, index)) {
@@ -58,6 +61,25 @@ public final class Segmenter {
         return batch.checksumFrom(index) >= batch.start(index)
                 && batch.checksumAt(index) >= batch.checksumFrom(index)
                 && batch.checksumAt(index) + 2 <= batch.start(index) + batch.length(index);
+    }
+
+    /**
+     * Returns whether completing the checksum leaves the addresses, ports and flags unchanged. A workload with a packet
+     * socket chooses both the position and the value, and could otherwise rewrite them after they have been checked. A
+     * position further inside is legitimate: it is the checksum of a packet in the workload's own tunnel.
+     */
+    private static boolean sparesHeaders(PacketBatch batch, int index) {
+        int transport = batch.transport(index);
+        if (transport == PacketBatch.NO_TRANSPORT) {
+            return false; // Linux completes a checksum before it fragments the packet.
+        }
+        int offset = batch.checksumAt(index) - transport;
+        return switch (batch.protocol(index)) {
+            case IpProtocol.TCP -> offset >= TcpHeader.CHECKSUM;
+            case IpProtocol.UDP -> offset >= UdpHeader.CHECKSUM;
+            case IpProtocol.ICMP, IpProtocol.ICMPV6 -> offset == ICMP_CHECKSUM; // An error's quote is checked too.
+            default -> offset >= PORTS_LENGTH;
+        };
     }
 
     private static boolean isSegmentable(PacketBatch batch, int index) {

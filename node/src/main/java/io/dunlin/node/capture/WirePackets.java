@@ -34,7 +34,9 @@ final class WirePackets {
         }
         if (entry.segmentSize() != 0) {
             batch.setSegmentSize(0, entry.segmentSize());
-            // The check locates the transport header. A packet that it rejects has none, and is not segmented.
+        }
+        if (batch.isChecksumPartial(0) || batch.isSuperPacket(0)) {
+            // The check locates the transport header. A packet that it rejects has none, and is recorded unchanged.
             IpCheck.checkMulticast(batch, 0);
         }
         if (!batch.isDropped(0)) {
