@@ -146,7 +146,7 @@ class HeaderRunTest {
             byte[] second = kind.datagram(bytes);
             if (kind.tcp) {
                 second[kind.transport() + 7] ^= 0x55; // the sequence number
-                second[kind.transport() + 13] |= 0x09; // PSH, FIN
+                second[kind.transport() + 13] |= 0x08; // PSH
             }
             try (var fast = new Two(kind.datagram(1000), VTEP, second, VTEP);
                     var slow = new Two(kind.datagram(1000), VTEP, second, VTEP)) {
@@ -219,6 +219,12 @@ class HeaderRunTest {
         if (kind.tcp) {
             assertThat(goesOn(first, kind.datagram(Transport.SYN, 100)))
                     .as("SYN")
+                    .isFalse();
+            assertThat(goesOn(first, kind.datagram(Transport.ACK | Transport.FIN, 100)))
+                    .as("FIN")
+                    .isFalse();
+            assertThat(goesOn(first, kind.datagram(Transport.ACK | Transport.RST, 100)))
+                    .as("RST")
                     .isFalse();
             byte[] pure = kind.datagram(0);
             assertThat(goesOn(first, with(pure, kind.transport() + 12, 0xf0)))
