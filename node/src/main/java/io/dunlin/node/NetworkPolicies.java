@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.Table;
@@ -9,6 +10,8 @@ import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.services.GossipedPolicies;
 import io.dunlin.node.services.OutdatedNodes;
+import io.dunlin.node.services.PolicyStore;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -304,5 +307,12 @@ public final class NetworkPolicies {
     private static String nameOf(String service) {
         LegalName.check("service", service);
         return service.toLowerCase(Locale.ROOT);
+    }
+
+    /** Reads the stored policies. Clusters are distinguished only by their gossip label, and by being a swarm or not. */
+    static PolicyStore loadStore(NodeConfig config, NodeOptions options, boolean isInSwarm) throws IOException {
+        GossipConfig gossip = config.gossip();
+        String cluster = (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label());
+        return PolicyStore.load(options.policyFile().orElse(null), cluster);
     }
 }

@@ -2,10 +2,8 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.services.PolicyStore;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,13 +179,6 @@ public final class NodeOptions {
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
     public Optional<Path> policyFile() {
         return Optional.ofNullable(policyFile);
-    }
-
-    /** Reads the stored policies. Only its gossip label and whether it is a swarm tell one cluster from another. */
-    PolicyStore loadPolicies(NodeConfig config, boolean isInSwarm) throws IOException {
-        GossipConfig gossip = config.gossip();
-        return PolicyStore.load(
-                policyFile, (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label()));
     }
 
     BufferBudget newBufferBudget() {

@@ -149,7 +149,7 @@ public final class OverlayNode implements AutoCloseable {
                     options.ports(),
                     options.gatewayOf(config),
                     options.newBufferBudget(),
-                    options.loadPolicies(config, managers != null),
+                    NetworkPolicies.loadStore(config, options, managers != null),
                     underlayMtu,
                     platform,
                     nanoClock,
