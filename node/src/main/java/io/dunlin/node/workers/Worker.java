@@ -5,6 +5,7 @@ import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.Signal;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -39,7 +40,6 @@ final class Worker implements AutoCloseable {
 
     private final Poller poller;
     private final LongSupplier nanoClock;
-    private final Alarm[] alarms;
     private final ErrorLog errors;
     private final Thread thread;
     private final Tasks tasks = new Tasks();
@@ -47,6 +47,7 @@ final class Worker implements AutoCloseable {
     // Confined to the worker's thread.
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
     private final BusyPolling busyPolling = new BusyPolling();
+    private Alarm[] alarms;
     private boolean stopped;
 
     /**
@@ -105,6 +106,20 @@ final class Worker implements AutoCloseable {
             unregister(source);
             return true;
         });
+    }
+
+    /** Adds an alarm for the rest of the worker's life. */
+    void addAlarm(Alarm alarm) throws IOException {
+        call(() -> {
+            alarms = Arrays.copyOf(alarms, alarms.length + 1);
+            alarms[alarms.length - 1] = alarm;
+            return true;
+        });
+    }
+
+    /** Returns whether the caller runs on the worker's thread. */
+    boolean isCurrentThread() {
+        return Thread.currentThread().equals(thread);
     }
 
     private void unregister(Pollable source) throws IOException {

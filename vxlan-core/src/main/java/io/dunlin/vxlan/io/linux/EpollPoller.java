@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A poller based on level-triggered epoll(7). A source that is not drained is reported again by the next poll, so a
- * worker may stop reading when its batch is full. In-memory sources wake the poller through an eventfd.
+ * worker may stop reading when its batch is full. In-memory sources wake the poller through an eventfd. It is
+ * edge-triggered, so each write is reported once and the worker never has to read it. Its 64-bit counter cannot fill up.
  *
  * <p><b>No wakeup is lost.</b> The {@code phase} field has two writers. The worker changes it from RUNNING to WAITING
  * before blocking, and back to RUNNING afterwards. {@link #raise} swaps in RAISED. Writes to one field are totally
@@ -66,9 +67,6 @@ public final class EpollPoller implements Poller {
     // The arena is shared, because the poller is created on one thread and used on the worker thread.
     private final Arena arena = Arena.ofShared();
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
-    /** The buffer into which the worker reads the eventfd(2) counter to reset it. */
-    private final MemorySegment drained = arena.allocate(JAVA_LONG);
-
     private final MemorySegment one = arena.allocateFrom(JAVA_LONG, 1);
     private final int wakeUp;
     private int epoll;
@@ -105,7 +103,7 @@ public final class EpollPoller implements Poller {
         }
         var poller = new EpollPoller(epoll, wakeUp);
         try {
-            poller.watch(wakeUp, WAKE_UP);
+            poller.watch(wakeUp, EpollCalls.EPOLLIN | EpollCalls.EPOLLET, WAKE_UP);
             return poller;
         } catch (Throwable t) {
             poller.close();
@@ -122,7 +120,7 @@ public final class EpollPoller implements Poller {
         if (source.descriptor() == Pollable.NO_DESCRIPTOR) {
             source.signalTo(this);
         } else {
-            watch(source.descriptor(), slot);
+            watch(source.descriptor(), EpollCalls.EPOLLIN, slot);
         }
         sources[slot] = source;
         duties[slot] = duty;
@@ -142,8 +140,8 @@ public final class EpollPoller implements Poller {
         return slots++;
     }
 
-    private void watch(int descriptor, long data) throws LinuxException {
-        events.set(JAVA_INT, 0, EpollCalls.EPOLLIN); // errors are always reported
+    private void watch(int descriptor, int interest, long data) throws LinuxException {
+        events.set(JAVA_INT, 0, interest); // errors are always reported
         events.set(EVENT_DATA, EpollCalls.EVENT_DATA, data);
         int result = EpollCalls.control(state, epoll, EpollCalls.EPOLL_CTL_ADD, descriptor, events.address());
         LinuxException.check(result, "epoll_ctl", "descriptor " + descriptor);
@@ -194,9 +192,7 @@ public final class EpollPoller implements Poller {
         }
         for (int i = 0; i < count; i++) {
             long data = events.get(EVENT_DATA, (long) i * EpollCalls.EVENT_SIZE + EpollCalls.EVENT_DATA);
-            if (data == WAKE_UP) {
-                FileCalls.readUnchecked(wakeUp, drained.address(), Long.BYTES);
-            } else {
+            if (data != WAKE_UP) {
                 readySlots[readyCount++] = (int) data;
             }
         }

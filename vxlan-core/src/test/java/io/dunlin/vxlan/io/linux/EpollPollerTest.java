@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +109,24 @@ class EpollPollerTest {
         assertThat(poller.poll(FOREVER)).isOne();
         assertThat(poller.ready(0).run(0)).isOne();
         producer.join();
+    }
+
+    /** The eventfd is never read, so it would end every later wait if it were level-triggered. */
+    @Test
+    void sleepsAgainAfterAWakeUp() throws Exception {
+        var isDone = new AtomicBoolean();
+        var raiser = Thread.ofPlatform().start(() -> {
+            while (!isDone.get()) {
+                poller.raise();
+            }
+        });
+        for (int i = 0; i < 20_000; i++) {
+            poller.poll(FOREVER);
+        }
+        isDone.set(true);
+        raiser.join();
+        poller.poll(0);
+        reportsNothingWhenIdle();
     }
 
     /** Each round waits for the other side's reply, so a single lost wakeup causes a deadlock. */
