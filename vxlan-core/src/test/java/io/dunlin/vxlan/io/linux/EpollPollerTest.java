@@ -126,7 +126,9 @@ class EpollPollerTest {
         isDone.set(true);
         raiser.join();
         poller.poll(0);
-        reportsNothingWhenIdle();
+        long before = System.nanoTime();
+        assertThat(poller.poll(TimeUnit.MILLISECONDS.toNanos(20))).isZero();
+        assertThat(System.nanoTime() - before).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(20));
     }
 
     /** Each round waits for the other side's reply, so a single lost wakeup causes a deadlock. */
