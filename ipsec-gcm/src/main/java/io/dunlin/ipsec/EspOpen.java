@@ -37,7 +37,7 @@ public final class EspOpen implements AutoCloseable {
     public EspOpen(InboundSa sa, AeadEngine engine) {
         this.sa = sa;
         this.nonce = new GcmNonce(sa.key().salt(), sa.spi(), sa.isExtended());
-        this.aead = engine.withKey(sa.key().key());
+        this.aead = sa.key().cipher(engine);
     }
 
     /**

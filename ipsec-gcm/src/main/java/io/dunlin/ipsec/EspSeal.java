@@ -19,7 +19,7 @@ public final class EspSeal implements AutoCloseable {
     public EspSeal(OutboundSa sa, AeadEngine engine) {
         this.sa = sa;
         this.nonce = new GcmNonce(sa.key().salt(), sa.spi(), sa.isExtended());
-        this.aead = engine.withKey(sa.key().key());
+        this.aead = sa.key().cipher(engine);
     }
 
     /** Returns the length in bytes of the ESP packet for a payload of {@code payload} bytes. */

@@ -1,9 +1,8 @@
 package io.dunlin.ipsec;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.dunlin.ipsec.aead.Aead;
+import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,8 +13,7 @@ import java.util.Arrays;
 public final class SaKey implements AutoCloseable {
     public static final int SALT_LENGTH = 4;
 
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment key;
+    private final SecretBytes key;
     private final int salt;
 
     /**
@@ -30,15 +28,14 @@ public final class SaKey implements AutoCloseable {
             throw new IllegalArgumentException("invalid key and salt length of " + keyAndSalt.length
                     + " bytes: expected 20 (AES-128) or 36 (AES-256)");
         }
-        key = arena.allocate(length);
-        MemorySegment.copy(keyAndSalt, 0, key, JAVA_BYTE, 0, length);
+        key = new SecretBytes(keyAndSalt, length);
         salt = ByteBuffer.wrap(keyAndSalt).getInt(length);
         Arrays.fill(keyAndSalt, (byte) 0);
     }
 
-    /** Returns the key bytes, which the caller must not modify. */
-    MemorySegment key() {
-        return key;
+    /** Returns a new cipher with this key. */
+    Aead cipher(AeadEngine engine) {
+        return key.use(engine::withKey);
     }
 
     int salt() {
@@ -51,7 +48,7 @@ public final class SaKey implements AutoCloseable {
      */
     public String reveal() {
         var digits = new StringBuilder("0x");
-        for (byte each : key.toArray(JAVA_BYTE)) {
+        for (byte each : key.copy()) {
             digits.append("%02x".formatted(each));
         }
         return digits.append("%08x".formatted(salt)).toString();
@@ -60,14 +57,11 @@ public final class SaKey implements AutoCloseable {
     /** Returns the algorithm name, without any key material. */
     @Override
     public String toString() {
-        return "AES-" + 8 * key.byteSize();
+        return "AES-" + 8 * key.length();
     }
 
     @Override
     public void close() {
-        if (arena.scope().isAlive()) {
-            key.fill((byte) 0);
-            arena.close();
-        }
+        key.close();
     }
 }

@@ -82,7 +82,8 @@ final class IpsecMb implements AeadEngine {
     private static final class KeyedCipher implements Aead {
         private final boolean isAes256;
         private boolean isClosed;
-        private final Arena arena = Arena.ofShared();
+        // Closing a shared arena would interrupt every thread of the JVM, once for each peer and key.
+        private final Arena arena = Arena.ofAuto();
         private final MemorySegment keyData = arena.allocate(Functions.VERSION.keyDataSize(), Functions.ALIGNMENT);
         private final MemorySegment context = arena.allocate(Functions.CONTEXT_SIZE, Functions.ALIGNMENT);
         private final Memory tag = Memory.allocate(TAG_LENGTH);
@@ -110,6 +111,7 @@ final class IpsecMb implements AeadEngine {
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(parameters);
+                Reference.reachabilityFence(this);
             }
         }
 
@@ -124,6 +126,7 @@ final class IpsecMb implements AeadEngine {
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(parameters);
+                Reference.reachabilityFence(this);
             }
         }
 
@@ -143,7 +146,6 @@ final class IpsecMb implements AeadEngine {
                 isClosed = true;
                 keyData.fill((byte) 0);
                 context.fill((byte) 0);
-                arena.close();
             }
         }
     }

@@ -58,7 +58,8 @@ final class Openssl implements AeadEngine {
     }
 
     private static final class KeyedCipher implements Aead {
-        private final Arena arena = Arena.ofShared();
+        // Closing a shared arena would interrupt every thread of the JVM, once for each peer and key.
+        private final Arena arena = Arena.ofAuto();
         private final MemorySegment written = arena.allocate(JAVA_INT);
         private final long encryptContext;
         private final long decryptContext;
@@ -88,6 +89,7 @@ final class Openssl implements AeadEngine {
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(parameters);
+                Reference.reachabilityFence(this);
             }
         }
 
@@ -108,6 +110,7 @@ final class Openssl implements AeadEngine {
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(parameters);
+                Reference.reachabilityFence(this);
             }
         }
 
@@ -117,7 +120,6 @@ final class Openssl implements AeadEngine {
                 isClosed = true;
                 Functions.free(encryptContext); // also wipes the key
                 Functions.free(decryptContext);
-                arena.close();
             }
         }
     }

@@ -1,11 +1,8 @@
 package io.dunlin.ipsec.rotation;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
 import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.SaKey;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -24,8 +21,7 @@ public final class RingKey implements AutoCloseable {
     private static final byte[] PAIR_CONTEXT = "dunlin pair 1".getBytes(StandardCharsets.UTF_8);
 
     private final KeyId id;
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment key;
+    private final SecretBytes key;
 
     /**
      * Copies the key from an array, and wipes the array.
@@ -35,8 +31,7 @@ public final class RingKey implements AutoCloseable {
     public RingKey(KeyId id, byte[] key) {
         checkLength(key.length);
         this.id = id;
-        this.key = arena.allocate(key.length);
-        this.key.copyFrom(MemorySegment.ofArray(key));
+        this.key = new SecretBytes(key, key.length);
         Arrays.fill(key, (byte) 0);
     }
 
@@ -62,12 +57,12 @@ public final class RingKey implements AutoCloseable {
     }
 
     int length() {
-        return (int) key.byteSize();
+        return key.length();
     }
 
     /** Returns a copy of the key bytes, which the caller must wipe. */
     byte[] copy() {
-        return key.toArray(JAVA_BYTE);
+        return key.copy();
     }
 
     /** Derives the key for traffic from {@code sender} to {@code receiver}. */
@@ -129,9 +124,6 @@ public final class RingKey implements AutoCloseable {
 
     @Override
     public void close() {
-        if (arena.scope().isAlive()) {
-            key.fill((byte) 0);
-            arena.close();
-        }
+        key.close();
     }
 }
