@@ -39,6 +39,7 @@ final class BroadcastQueue {
 
     private int replaced;
     private @Nullable Broadcast own;
+    private Runnable listener = () -> {};
 
     private static final class Broadcast {
         final String member;
@@ -60,6 +61,11 @@ final class BroadcastQueue {
         }
     }
 
+    /** Sets the action that runs whenever an update is queued. */
+    void onQueued(Runnable action) {
+        listener = action;
+    }
+
     int size() {
         return byMember.size() + (own == null ? 0 : 1);
     }
@@ -74,6 +80,7 @@ final class BroadcastQueue {
             sweep();
         }
         tier(0).addLast(broadcast);
+        listener.run();
         if (byMember.size() <= MAX_QUEUED) {
             return true;
         }
@@ -88,6 +95,7 @@ final class BroadcastQueue {
     void addOwn(String member, byte[] message, @Nullable Runnable finished) {
         Broadcast before = own;
         own = new Broadcast(member, message, finished);
+        listener.run();
         if (before != null) {
             before.finish();
         }

@@ -5,7 +5,10 @@ import io.dunlin.gossip.wire.Message.NodeState;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Sends the queued membership updates to a few random members in every gossip interval. */
+/**
+ * Sends the queued updates to a few random members in every gossip interval. While there is nothing to send, it skips
+ * its rounds without waking the thread.
+ */
 final class Gossiper {
     private final Profile profile;
     private final Clock clock;
@@ -13,6 +16,12 @@ final class Gossiper {
     private final MemberTable table;
     private final Roster roster;
     private final PacketSender sender;
+    private final Runnable afterRound;
+
+    /** The time of the latest round. Later rounds keep its phase, so that members do not gossip in lockstep. */
+    private long roundNanos;
+
+    private boolean isAsleep;
 
     Gossiper(
             Profile profile,
@@ -20,24 +29,40 @@ final class Gossiper {
             RandomGenerator random,
             MemberTable table,
             Roster roster,
-            PacketSender sender) {
+            PacketSender sender,
+            Runnable afterRound) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
         this.table = table;
         this.roster = roster;
         this.sender = sender;
+        this.afterRound = afterRound;
     }
 
     void start() {
         clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::tick);
     }
 
+    /** Resumes the rounds, because an update has been queued. */
+    void wake() {
+        if (isAsleep) {
+            isAsleep = false;
+            long interval = profile.gossipInterval().toNanos();
+            clock.schedule(interval - (clock.nanoTime() - roundNanos) % interval, this::tick);
+        }
+    }
+
     private void tick() {
-        clock.schedule(profile.gossipInterval().toNanos(), this::tick);
-        long now = clock.nanoTime();
-        table.purgeDeparted(now, profile.gossipToTheDead().toNanos());
+        Clock.Timer next = clock.schedule(profile.gossipInterval().toNanos(), this::tick);
+        roundNanos = clock.nanoTime();
+        table.purgeDeparted(roundNanos, profile.gossipToTheDead().toNanos());
         gossip();
+        afterRound.run();
+        if (!table.hasDeparted() && (table.size() == 1 || !sender.hasGossip())) {
+            next.cancel();
+            isAsleep = true;
+        }
     }
 
     /** Runs one round. */

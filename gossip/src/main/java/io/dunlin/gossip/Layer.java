@@ -31,6 +31,14 @@ interface Layer {
     void gossip(@Nullable String to, int overhead, int space, Consumer<byte[]> out);
 
     /**
+     * Returns whether {@link #gossip} has messages to send. Gossip rounds pause while nothing is queued, so the layer must
+     * call {@link Membership#onGossipQueued} when this becomes true.
+     */
+    default boolean hasGossip() {
+        return false;
+    }
+
+    /**
      * Returns the layer's state to send in a push/pull exchange, or an empty array if there is none.
      *
      * @param to the members that the peer might be, or empty if the peer is unknown. There can be several, because an
@@ -85,6 +93,9 @@ interface Layer {
          * the message, and with false otherwise.
          */
         void sendReliably(Member to, byte[] data, Consumer<Boolean> done);
+
+        /** Resumes the gossip rounds; see {@link Layer#hasGossip}. */
+        default void onGossipQueued() {}
 
         /** Returns how many times each member transmits an update: retransmitMult · ceil(log10(n + 1)). */
         int retransmitLimit();

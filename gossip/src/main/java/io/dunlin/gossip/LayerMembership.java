@@ -25,6 +25,7 @@ final class LayerMembership implements Layer.Membership {
     private final StreamCodec streams;
     private final KeySelector keys;
     private final BlockedTransportDetector blockedTransports;
+    private final Gossiper gossiper;
 
     LayerMembership(
             ProtocolConfig config,
@@ -35,7 +36,8 @@ final class LayerMembership implements Layer.Membership {
             Transport transport,
             StreamCodec streams,
             KeySelector keys,
-            BlockedTransportDetector blockedTransports) {
+            BlockedTransportDetector blockedTransports,
+            Gossiper gossiper) {
         this.config = config;
         this.clock = clock;
         this.table = table;
@@ -45,6 +47,12 @@ final class LayerMembership implements Layer.Membership {
         this.streams = streams;
         this.keys = keys;
         this.blockedTransports = blockedTransports;
+        this.gossiper = gossiper;
+    }
+
+    @Override
+    public void onGossipQueued() {
+        gossiper.wake();
     }
 
     @Override

@@ -32,6 +32,11 @@ record LayerPair(Layer tables, UserMessages messages) implements Layer {
     }
 
     @Override
+    public boolean hasGossip() {
+        return tables.hasGossip();
+    }
+
+    @Override
     public byte[] localState(boolean join, List<Member> to) {
         return tables.localState(join, to);
     }

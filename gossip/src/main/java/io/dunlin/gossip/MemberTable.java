@@ -199,6 +199,11 @@ final class MemberTable {
         }
     }
 
+    /** Returns whether any failed or departed member is waiting to be purged. */
+    boolean hasDeparted() {
+        return !departedSince.isEmpty();
+    }
+
     private synchronized void removeDeparted(long nowNanos, long keepNanos) {
         var moved = new int[size];
         int kept = 0;

@@ -121,6 +121,11 @@ final class PacketSender {
         return !parts.isEmpty();
     }
 
+    /** Returns whether any membership update or application-layer message is waiting to be gossiped. */
+    boolean hasGossip() {
+        return broadcasts.size() > 0 || layer.hasGossip();
+    }
+
     /** Returns whether a member supports packets with a CRC. */
     private static boolean supportsCrc(NodeState member) {
         return member.versions().protocolMax() >= CRC_PROTOCOL;

@@ -123,7 +123,6 @@ final class Protocol {
                 blockedTransports,
                 routing);
         this.relay = new ProbeRelay(profile, this.clock, acks, sender, roster, drops);
-        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender);
         this.pushPuller = new PushPuller(
                 profile,
                 this.clock,
@@ -138,9 +137,11 @@ final class Protocol {
                 new ClusterMergeDetector(this.clock, table, observer),
                 blockedTransports,
                 routing);
+        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller::checkForBurst);
+        broadcasts.onQueued(gossiper::wake);
         this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller);
         this.membership = new LayerMembership(
-                config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports);
+                config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
     }
 
     private ConflictResolver conflicts() {

@@ -123,7 +123,6 @@ final class PushPuller {
 
     void start() {
         clock.schedule(random.nextLong(interval()), this::tick);
-        clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::checkForBurst);
     }
 
     private void tick() {
@@ -139,8 +138,8 @@ final class PushPuller {
 
     // ---- back-to-back exchanges after a burst of updates (epidemic mode)
 
-    private void checkForBurst() {
-        clock.schedule(profile.gossipInterval().toNanos(), this::checkForBurst);
+    /** Called after each gossip round. Every membership change is gossiped, so a burst cannot occur between rounds. */
+    void checkForBurst() {
         if (exchangesLeft == 0 && roster.changes() - changesSpread >= burstThreshold()) {
             idleLeft = IDLE_EXCHANGES;
             exchangesLeft = MAX_EXCHANGES;

@@ -160,6 +160,12 @@ final class RowGossip {
 
     private void disseminate(RetransmitQueue queue, byte[] message) {
         queue.add(message, pushEagerly(message), peers.nanoTime());
+        peers.onGossipQueued();
+    }
+
+    /** Returns whether no update is waiting to be piggybacked. */
+    boolean isEmpty() {
+        return own.isEmpty() && relayed.isEmpty();
     }
 
     /** Pushes a message immediately to a few random members, and returns the number of members it was sent to. */

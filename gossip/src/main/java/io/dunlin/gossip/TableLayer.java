@@ -266,6 +266,11 @@ final class TableLayer implements Layer {
     }
 
     @Override
+    public boolean hasGossip() {
+        return !running().gossip.isEmpty();
+    }
+
+    @Override
     public byte[] localState(boolean join, List<Member> to) {
         boolean isRead = !to.isEmpty() && to.stream().allMatch(running().peers::supportsTables);
         return !isRead ? new byte[0] : TableCodec.encode(running().sync.buckets());

@@ -49,6 +49,10 @@ final class TablePeers {
         membership.clock().schedule(jitter(nanos), task);
     }
 
+    void onGossipQueued() {
+        membership.onGossipQueued();
+    }
+
     int maxPacketMessage() {
         return Math.min(membership.maxPacketMessage(), TableCodec.MAX_MESSAGE);
     }

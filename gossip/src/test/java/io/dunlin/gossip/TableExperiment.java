@@ -303,6 +303,11 @@ final class TableExperiment {
         }
 
         @Override
+        public boolean hasGossip() {
+            return tables().layer().hasGossip();
+        }
+
+        @Override
         public byte[] localState(boolean join, List<Member> to) {
             return tables().layer().localState(join, to);
         }
