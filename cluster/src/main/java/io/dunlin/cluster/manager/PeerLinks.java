@@ -16,11 +16,15 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The transport for Raft messages. One virtual thread per peer sends all queued messages in a batch and waits for the
+ * The transport for Raft messages. One thread per peer sends all queued messages in a batch and waits for the
  * acknowledgment. Messages that cannot be sent are dropped, which Raft tolerates.
+ *
+ * <p>These are platform threads, because a virtual thread would wake a carrier, the poller and the timer thread for
+ * each heartbeat (docs/adr/0056). A thread ends when its peer has been sent nothing for a while.
  */
 final class PeerLinks implements Consensus.Sender, Closeable {
     private static final int MAX_QUEUED_MESSAGES = 256;
@@ -33,6 +37,9 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    /** The time without messages after which the thread of a peer ends, usually because it is no longer a manager. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private final AddressBook managers;
     private final RpcClient rpc;
@@ -54,7 +61,12 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
     @Override
     public void send(Peer to, byte[] message) {
-        queues.computeIfAbsent(to.node(), PeerQueue::new).offer(message);
+        // Queuing inside compute() keeps an idle thread from ending while the message is added.
+        queues.compute(to.node(), (node, existing) -> {
+            PeerQueue peer = existing == null ? new PeerQueue(node) : existing;
+            peer.offer(message);
+            return peer;
+        });
     }
 
     /** The queue and the sending thread for one peer. */
@@ -65,7 +77,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
         PeerQueue(String node) {
             this.node = node;
-            this.thread = Thread.ofVirtual().name("dunlin-to-" + node).start(this);
+            this.thread = Thread.ofPlatform().daemon().name("dunlin-to-" + node).start(this);
         }
 
         void offer(byte[] message) {
@@ -82,8 +94,15 @@ final class PeerLinks implements Consensus.Sender, Closeable {
         public void run() {
             try {
                 while (true) {
+                    byte[] first = queue.poll(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                    if (first == null) {
+                        if (queues.computeIfPresent(node, (_, self) -> queue.isEmpty() ? null : self) == null) {
+                            return;
+                        }
+                        continue;
+                    }
                     var messages = new ArrayList<byte[]>();
-                    messages.add(queue.take());
+                    messages.add(first);
                     queue.drainTo(messages);
                     // Retry once if the send fails immediately rather than timing out. A peer closes its old
                     // connections when a root CA rotation completes, and losing heartbeats at that point would trigger

@@ -8,11 +8,12 @@ import io.dunlin.cluster.identity.UntrustedPeerException;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,11 +30,14 @@ public final class Link implements Closeable {
     /** The maximum frame size. The largest message is a snapshot of the cluster state. */
     public static final int MAX_FRAME_BYTES = 64 << 20;
 
+    /** The most bytes of a frame that are copied, to be written together with its length. */
+    private static final int FIRST_WRITE_BYTES = 8 << 10;
+
     private final String peer;
     private final Socket plain;
     private final SSLSocket socket;
     private final DataInputStream in;
-    private final DataOutputStream out;
+    private final OutputStream out;
 
     private final boolean isTunneled;
 
@@ -43,7 +47,7 @@ public final class Link implements Closeable {
         this.plain = plain;
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
-        this.out = new DataOutputStream(socket.getOutputStream());
+        this.out = socket.getOutputStream();
     }
 
     /**
@@ -130,8 +134,13 @@ public final class Link implements Closeable {
 
     /** Sends a frame without waiting for a response. */
     public synchronized void send(byte[] frame) throws IOException {
-        out.writeInt(frame.length);
-        out.write(frame);
+        // The length shares a TLS record with the start of the frame, so that a small frame wakes the peer only once.
+        int head = Math.min(frame.length, FIRST_WRITE_BYTES);
+        out.write(ByteBuffer.allocate(Integer.BYTES + head)
+                .putInt(frame.length)
+                .put(frame, 0, head)
+                .array());
+        out.write(frame, head, frame.length - head);
         out.flush();
     }
 

@@ -6,11 +6,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
 /**
  * Sends RPCs to managers over pooled connections, because a TLS handshake takes ten times as long as an RPC. An idle
  * connection is pinged before it is reused, because TCP alone takes about 15 minutes to detect an unreachable host.
- * Thread-safe.
+ * The most recently used connection is reused first, so that regular calls such as heartbeats need no ping. Thread-safe.
  */
 public final class RpcClient implements Closeable {
     private static final Duration MAX_IDLE_WITHOUT_PING = Duration.ofSeconds(1);
@@ -31,7 +31,7 @@ public final class RpcClient implements Closeable {
     private final Supplier<SSLContext> tls;
     private final LongSupplier nanoClock;
     private final Connector connector;
-    private final Map<InetSocketAddress, Queue<Idle>> idle = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Deque<Idle>> idle = new ConcurrentHashMap<>();
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -68,7 +68,7 @@ public final class RpcClient implements Closeable {
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
-        Queue<Idle> pool = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>());
+        Deque<Idle> pool = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedDeque<>());
         Idle taken = take(to, pool);
         try {
             ByteReader response = taken.link.call(request, timeout);
@@ -89,15 +89,15 @@ public final class RpcClient implements Closeable {
         }
     }
 
-    private void release(Idle taken, Queue<Idle> pool) {
-        pool.add(new Idle(taken.link, taken.context, nanoClock.getAsLong()));
+    private void release(Idle taken, Deque<Idle> pool) {
+        pool.addFirst(new Idle(taken.link, taken.context, nanoClock.getAsLong()));
     }
 
     /**
      * Closes a connection and the pooled connections to the same manager. Whatever broke the one, such as the
      * completion of a root CA rotation, has most likely broken the others as well.
      */
-    private void closeAll(Idle taken, Queue<Idle> pool) throws IOException {
+    private void closeAll(Idle taken, Deque<Idle> pool) throws IOException {
         for (Idle each = taken; each != null; each = pool.poll()) {
             close(each.link);
         }
@@ -108,7 +108,7 @@ public final class RpcClient implements Closeable {
         return call(to, PING, CONNECT_TIMEOUT);
     }
 
-    private Idle take(InetSocketAddress to, Queue<Idle> pool) throws IOException {
+    private Idle take(InetSocketAddress to, Deque<Idle> pool) throws IOException {
         for (Idle each = pool.poll(); each != null; each = pool.poll()) {
             if (nanoClock.getAsLong() - each.since < MAX_IDLE_WITHOUT_PING.toNanos() || isAlive(each.link)) {
                 return each;

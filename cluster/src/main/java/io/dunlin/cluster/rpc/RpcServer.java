@@ -1,5 +1,6 @@
 package io.dunlin.cluster.rpc;
 
+import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,11 +17,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** A manager's RPC server. Each connection has a virtual thread, which serves one call at a time. */
+/**
+ * A manager's RPC server. Each connection has a virtual thread, which serves one call at a time. A connection that
+ * carries Raft messages moves to a platform thread, which a heartbeat wakes at a fraction of the cost (docs/adr/0056).
+ */
 public final class RpcServer implements Closeable {
     /**
      * The maximum number of unauthenticated connections. When it is exceeded, the oldest is closed; a legitimate peer
@@ -41,6 +46,12 @@ public final class RpcServer implements Closeable {
      */
     static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
+    /** The maximum number of connections that have a platform thread. Further ones stay on their virtual threads. */
+    static final int MAX_RAFT_THREADS = 16;
+
+    private static final byte RAFT_METHOD =
+            new ByteWriter().constant(RpcMethod.AGREE).toBytes()[0];
+
     /** The content type of a TLS handshake record, with which every RPC connection starts. */
     private static final int TLS_HANDSHAKE = 0x16;
 
@@ -51,6 +62,7 @@ public final class RpcServer implements Closeable {
     private final Deque<Socket> unauthenticated = new ArrayDeque<>(); // guarded by itself
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
+    private final Semaphore raftThreads = new Semaphore(MAX_RAFT_THREADS);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private volatile String problem = "";
@@ -238,13 +250,47 @@ public final class RpcServer implements Closeable {
             removeUnauthenticated(plain);
             link.timeout(IDLE_TIMEOUT);
             try (Quotas.Permit ticket = quotas.admit(client.get(), plain)) {
+                var calls = new Calls(link, handler, presented, ticket);
                 while (true) {
-                    int length = link.receiveLength(ticket.maxFrame());
-                    ticket.beginCall(length);
-                    link.send(reply(handler, presented, link.receiveBody(length)));
-                    ticket.endCall();
+                    if (calls.serveNext() && client.get().isManager() && raftThreads.tryAcquire()) {
+                        try {
+                            calls.serveOnPlatformThread();
+                        } finally {
+                            raftThreads.release();
+                        }
+                    }
                 }
             }
+        }
+    }
+
+    /** The calls of one authenticated connection. */
+    private record Calls(Link link, Handler handler, Optional<X509Certificate> presented, Quotas.Permit ticket) {
+        /** Serves one call, and returns whether it carried Raft messages. */
+        boolean serveNext() throws IOException {
+            int length = link.receiveLength(ticket.maxFrame());
+            ticket.beginCall(length);
+            byte[] request = link.receiveBody(length);
+            link.send(reply(handler, presented, request));
+            ticket.endCall();
+            return length > 0 && request[0] == RAFT_METHOD;
+        }
+
+        /** Serves all further calls on a new thread, and throws the exception that ends the connection. */
+        void serveOnPlatformThread() throws IOException {
+            var failure = new CompletableFuture<IOException>();
+            Thread.ofPlatform().daemon().name("dunlin-raft-link").start(() -> {
+                try {
+                    while (true) {
+                        var _ = serveNext();
+                    }
+                } catch (IOException e) {
+                    failure.complete(e);
+                } catch (RuntimeException | Error e) {
+                    failure.completeExceptionally(e);
+                }
+            });
+            throw failure.join();
         }
     }
 

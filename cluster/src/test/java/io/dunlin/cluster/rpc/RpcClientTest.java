@@ -50,6 +50,42 @@ class RpcClientTest {
         }
     }
 
+    @Test
+    void aManagersConnectionMovesToAPlatformThreadAfterARaftCall() throws Exception {
+        RootCa root = RootCa.create("swarm", Instant.now(), random);
+        SSLContext tls = issue(root, List.of(root.certificatePem()));
+        byte[] raft = new ByteWriter().constant(RpcMethod.AGREE).toBytes();
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (RpcServer server = RpcServer.open(anyPort, () -> tls, ThreadReporter::new)) {
+            // Each connection is closed before the next one is opened, so the threads never run out.
+            for (int i = 0; i <= RpcServer.MAX_RAFT_THREADS; i++) {
+                try (var client = new RpcClient(() -> tls, () -> 0)) {
+                    assertThat(client.call(server.address(), REQUEST, TIMEOUT).string())
+                            .isEqualTo("virtual");
+                    assertThat(client.call(server.address(), raft, TIMEOUT).string())
+                            .isEqualTo("virtual");
+                    assertThat(client.call(server.address(), raft, TIMEOUT).string())
+                            .isEqualTo("platform");
+                }
+            }
+        }
+    }
+
+    /** Treats every caller as a manager, and responds with the kind of thread that serves the call. */
+    private record ThreadReporter() implements RpcServer.Handler {
+        @Override
+        public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
+            return Optional.of(new RpcServer.Client("node", true));
+        }
+
+        @Override
+        public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
+            return new ByteWriter()
+                    .string(Thread.currentThread().isVirtual() ? "virtual" : "platform")
+                    .toBytes();
+        }
+    }
+
     private SSLContext issue(RootCa root, List<String> trusted) throws IOException, GeneralSecurityException {
         KeyPair keys = Keys.generate(random);
         X509Certificate certificate = root.sign(
