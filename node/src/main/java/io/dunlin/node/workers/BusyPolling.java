@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * otherwise. When polling stops, the worker sleeps between packets for a backoff period, which doubles each time. If
  * the worker was preempted while polling, the backoff starts at a high value, so a busy host rarely polls. The backoff
  * is measured in on-time packets. They need not be consecutive, because a machine with a high wake-up latency never
- * sees thousands in a row (docs/adr/0035). Confined to the worker's thread.
+ * sees thousands in a row (docs/adr/0035). Polling is also suspended while it brings no {@link PollingBenefit}.
+ * Confined to the worker's thread.
  */
 final class BusyPolling {
     /**
@@ -52,6 +53,7 @@ final class BusyPolling {
     private static final int MIN_BACKOFF_IF_BUSY = 1024;
     private static final int MAX_BACKOFF = 4096;
 
+    private final PollingBenefit benefit = new PollingBenefit();
     private @Nullable Object lastSource;
     private long lastNanos;
     private long lastPollNanos;
@@ -81,8 +83,10 @@ final class BusyPolling {
         if (packets != 1 || source == lastSource) {
             stop();
         } else if (gap > POLL_WINDOW_NANOS) {
+            measure(POLL_WINDOW_NANOS);
             recordLate(gap);
         } else {
+            measure(gap);
             recordOnTime();
         }
         lastSource = source;
@@ -106,6 +110,18 @@ final class BusyPolling {
 
     private boolean isActive() {
         return onTimeCount == START_THRESHOLD && backoff == 0;
+    }
+
+    private void measure(long gap) {
+        if (!isActive()) {
+            benefit.onSleepingGap(gap);
+            return;
+        }
+        int suspension = benefit.onPollingGap(gap);
+        if (suspension > 0) {
+            stop();
+            backoff = Math.max(backoff, suspension);
+        }
     }
 
     private void recordOnTime() {

@@ -48,6 +48,33 @@ class BusyPollingTest {
         assertThat(polling.shouldPoll()).isFalse();
     }
 
+    /** Returns the share of packets for which the worker polls, when the gap depends on whether it does. */
+    private double pollingShare(int packets, long sleepingGap, long pollingGap) {
+        int polled = 0;
+        for (int i = 0; i < packets; i++) {
+            polled += polling.shouldPoll() ? 1 : 0;
+            talk(1, 2, 1, polling.shouldPoll() ? pollingGap : sleepingGap);
+        }
+        return (double) polled / packets;
+    }
+
+    @Test
+    void aClientThatKeepsItsOwnPaceIsRarelyPolledFor() {
+        assertThat(pollingShare(100_000, 150_000, 150_000)).isLessThan(0.06);
+    }
+
+    @Test
+    void aClientThatPollingSpeedsUpIsAlwaysPolledFor() {
+        assertThat(pollingShare(100_000, 60_000, 54_000)).isGreaterThan(0.999);
+    }
+
+    @Test
+    void pollingResumesWhenAPacedClientStopsPausing() {
+        var _ = pollingShare(100_000, 150_000, 150_000);
+        var _ = pollingShare(PollingBenefit.MAX_SUSPENSION, 60_000, 30_000);
+        assertThat(pollingShare(100_000, 60_000, 30_000)).isOne();
+    }
+
     @Test
     void bulkTrafficStopsPollingImmediately() {
         packetsUntilItPolls();
