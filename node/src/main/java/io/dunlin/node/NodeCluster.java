@@ -15,6 +15,7 @@ import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.keys.KeyWarmUp;
 import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.NameProbe;
 import io.dunlin.node.peers.OpenGossip;
@@ -27,6 +28,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class NodeCluster {
     private final NodeKeyAdapter.DataPathKeys dataPathKeys;
     private final NodeTraversal traversal;
     private final PortPolicy ports;
+    private final List<PeerListener> peerListeners = new CopyOnWriteArrayList<>();
 
     /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
     private volatile @Nullable GossipedAddresses addresses;
@@ -102,7 +105,7 @@ final class NodeCluster {
                 (complete, listener) -> startGossip(complete, listener, routing),
                 withListenAddress,
                 self,
-                withAllocationCheck(onUpdates.andThen(this::wakeKeys)),
+                withAllocationCheck(onUpdates.andThen(this::reportNodeChanges)),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
@@ -219,11 +222,18 @@ final class NodeCluster {
         }
     }
 
-    private void wakeKeys(List<ClusterMember.Update> batch) {
+    /** Adds a listener, and returns an action that removes it. */
+    Runnable watchPeers(PeerListener listener) {
+        peerListeners.add(listener);
+        return () -> peerListeners.remove(listener);
+    }
+
+    private void reportNodeChanges(List<ClusterMember.Update> batch) {
         for (ClusterMember.Update update : batch) {
             if (update instanceof ClusterMember.Update.Changed(var change)
                     && change.row().table().equals(NodeRecord.TABLE)) {
                 wakeKeys();
+                peerListeners.forEach(PeerListener::onPeersChanged);
                 return;
             }
         }

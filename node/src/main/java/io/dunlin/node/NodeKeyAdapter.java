@@ -31,6 +31,9 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
          * associations.
          */
         void derive(SecurityAssociations associations) throws IOException;
+
+        /** Returns whether the data path may be encrypting packets. Does not block. */
+        boolean isEncrypting();
     }
 
     /**
@@ -55,6 +58,11 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
                         // A node that cannot be authenticated would hold up every rotation.
                         .filter(row -> !authenticator.identity(row.owner()).equals(PeerIdentity.UNKNOWN))
                         .toList();
+    }
+
+    @Override
+    public boolean isEncrypting() {
+        return dataPath.isEncrypting();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.Member;
+import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.peers.AnnouncedPeer;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
@@ -17,11 +18,23 @@ import org.jspecify.annotations.Nullable;
 /** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
     private final NodeContext node;
+    private final NodeCluster cluster;
     private final NodeTraversal traversal;
 
-    NodePeers(NodeContext node, NodeTraversal traversal) {
+    NodePeers(NodeContext node, NodeCluster cluster) {
         this.node = node;
-        this.traversal = traversal;
+        this.cluster = cluster;
+        this.traversal = cluster.traversal();
+    }
+
+    /**
+     * Adds a listener of the swarm module. Applications cannot call this method.
+     *
+     * @return an action that removes the listener
+     */
+    @SuppressWarnings("exports")
+    public Runnable watch(PeerListener listener) {
+        return cluster.watchPeers(listener);
     }
 
     /**

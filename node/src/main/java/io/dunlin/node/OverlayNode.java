@@ -165,7 +165,7 @@ public final class OverlayNode implements AutoCloseable {
                     context.errors());
             shutdown.add(ShutdownSequence.Component.HEALTH, health::stop);
             this.cluster = new NodeCluster(
-                    context, options, shutdown, managers, ENTROPY.get(), this::derive, this::encryptPaths);
+                    context, options, shutdown, managers, ENTROPY.get(), new DerivedKeys(), this::encryptPaths);
             report.include(cluster::joinProblems);
             report.include(new NodeProblems(
                     this,
@@ -360,15 +360,20 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Sets the security associations derived from the cluster's keys. Does nothing after the node is closed, because
-     * the keys have been wiped by then.
-     */
-    private void derive(SecurityAssociations associations) throws IOException {
-        synchronized (context.lock()) {
-            if (!closed) {
-                networks.encryption().setDerived(associations);
+    private final class DerivedKeys implements NodeKeyAdapter.DataPathKeys {
+        /** Does nothing after the node is closed, because the keys have been wiped by then. */
+        @Override
+        public void derive(SecurityAssociations associations) throws IOException {
+            synchronized (context.lock()) {
+                if (!closed) {
+                    networks.encryption().setDerived(associations);
+                }
             }
+        }
+
+        @Override
+        public boolean isEncrypting() {
+            return networks.encryption().engineInUse() != null;
         }
     }
 
@@ -506,7 +511,7 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
-        return new NodePeers(context, cluster.traversal());
+        return new NodePeers(context, cluster);
     }
 
     /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */

@@ -352,6 +352,16 @@ final class Peer {
         return isUrgent || acknowledged < sequence && nowNanos - sentNanos >= retryDelay(transmissions, retryNanos);
     }
 
+    /** Returns whether both nodes have agreed on the given key, and no message is pending in either direction. */
+    boolean isSteady(@Nullable KeyId key) {
+        return canSend()
+                && !isUrgent
+                && !wantsRotation
+                && acknowledged >= sequence
+                && inbox.peek() == null
+                && Objects.equals(newest, key);
+    }
+
     /** Returns whether a status message must be sent without waiting for a retransmission. */
     boolean isUrgent() {
         return isUrgent;

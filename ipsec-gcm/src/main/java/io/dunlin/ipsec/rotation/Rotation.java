@@ -271,8 +271,8 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Advances key rotation and retransmits unacknowledged messages. Call this a few times per second. After the
-     * process has been suspended, call it before sending any packet.
+     * Advances key rotation and retransmits unacknowledged messages. Call this a few times per second, unless the state
+     * {@linkplain #isSteady is steady}. After the process has been suspended, call it before sending any packet.
      */
     public void tick(long nowNanos, long wallMillis) {
         detectPause(nowNanos);
@@ -299,6 +299,22 @@ public final class Rotation implements AutoCloseable {
     }
 
     // ------------------------------------------------------------------ queries
+
+    /**
+     * Returns whether no rotation, key exchange or retransmission is pending. It then suffices to call {@link #tick}
+     * well within the {@linkplain RotationConfig#pause pause threshold}.
+     */
+    public boolean isSteady() {
+        if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack || areAdvertisementsStale) {
+            return false;
+        }
+        for (Peer peer : peers) {
+            if (peer.isAlive() && !peer.isSteady(ring.newest())) {
+                return false;
+            }
+        }
+        return !isNearlyExhausted() && authenticator.revision() == identityRevision;
+    }
 
     public KeyRing ring() {
         return ring;

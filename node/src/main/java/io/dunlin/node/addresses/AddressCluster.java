@@ -59,6 +59,9 @@ public interface AddressCluster {
      */
     Collection<Row> networks();
 
+    /** Runs a listener whenever {@link #networks} changes. The listener must not block. */
+    default void watchNetworks(Runnable listener) {}
+
     /** Returns the gossip table rows in which the live nodes announce their endpoints in a network. */
     SortedSet<Row> endpoints(Vni vni);
 

@@ -180,6 +180,15 @@ final class AddressProtocol {
         knowsCluster = definitions.knowsCluster(now());
     }
 
+    /** Returns whether {@link #tick} has nothing to do but audits, unless the announced networks change. */
+    boolean isIdle() {
+        return knowsCluster
+                && !isDirty
+                && outbox.size() == 0
+                && !definitions.hasPendingJoins()
+                && !requests.hasPending();
+    }
+
     /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */
     boolean knowsCluster() {
         return knowsCluster;

@@ -170,6 +170,11 @@ final class AddressRequests {
         }
     }
 
+    /** Returns whether any request or release is waiting for its response. */
+    boolean hasPending() {
+        return attachments.values().stream().anyMatch(attachment -> attachment.state != State.HELD);
+    }
+
     void tick(long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             proceed(attachment, now);

@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -60,6 +61,7 @@ public final class GossipedAddresses implements AddressAuthority {
     private final Duration timeout;
 
     private final Agent<Bytes> agent;
+    private final AtomicBoolean haveNetworksChanged = new AtomicBoolean();
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
     private final Map<String, NetworkOptions> openOptions = new ConcurrentHashMap<>();
 
@@ -110,8 +112,24 @@ public final class GossipedAddresses implements AddressAuthority {
                 errors);
         var started = new GossipedAddresses(config.name(), cluster, protocol, times.maxOperationTime(), errors);
         started.agent.execute(protocol::start);
-        started.agent.repeat(TICK, protocol::tick);
+        started.agent.repeat(started::tickInterval, started::tick);
+        cluster.watchNetworks(started::onNetworksChanged);
         return started;
+    }
+
+    private void onNetworksChanged() {
+        if (!haveNetworksChanged.getAndSet(true)) {
+            agent.execute(() -> {}); // The agent reads the tick interval again after every task.
+        }
+    }
+
+    private Duration tickInterval() {
+        return protocol.isIdle() && !haveNetworksChanged.get() ? AddressAllocator.AUDIT_INTERVAL : TICK;
+    }
+
+    private void tick() {
+        haveNetworksChanged.set(false);
+        protocol.tick();
     }
 
     /** Returns the configured address pools, excluding the node's own underlay address. */

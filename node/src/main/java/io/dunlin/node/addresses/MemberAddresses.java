@@ -35,6 +35,11 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     @Override
+    public void watchNetworks(Runnable listener) {
+        networks.watch(_ -> listener.run());
+    }
+
+    @Override
     public SortedSet<Row> endpoints(Vni vni) {
         return ofNetwork(endpoints, vni);
     }

@@ -194,6 +194,11 @@ final class NetworkDefinitions {
 
     // Periodic work.
 
+    /** Returns whether a network is waiting to be opened. */
+    boolean hasPendingJoins() {
+        return !pendingJoins.isEmpty();
+    }
+
     void tick(long now) {
         if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
             joinedAt = now;

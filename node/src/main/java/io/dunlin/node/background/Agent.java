@@ -8,6 +8,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A background thread that processes messages and scheduled tasks serially. Tasks may block, for example on disk I/O or
@@ -28,6 +30,7 @@ public final class Agent<M> {
     private final ErrorLog errors;
     private final Queue<M> inbox = new ArrayBlockingQueue<>(INBOX_CAPACITY);
     private final AtomicBoolean isReading = new AtomicBoolean();
+    private @Nullable PacedTask paced; // confined to the agent's thread
 
     /**
      * Creates an agent.
@@ -53,11 +56,13 @@ public final class Agent<M> {
 
     /** Returns an executor with one daemon thread of the given name. */
     public static ScheduledThreadPoolExecutor thread(String name) {
-        return new ScheduledThreadPoolExecutor(1, task -> {
+        var executor = new ScheduledThreadPoolExecutor(1, task -> {
             var thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
         });
+        executor.setRemoveOnCancelPolicy(true);
+        return executor;
     }
 
     /** Queues a message. Thread-safe. */
@@ -99,10 +104,30 @@ public final class Agent<M> {
         thread.scheduleWithFixedDelay(() -> runGuarded(task), 0, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Runs a task immediately, and then periodically with a delay that depends on the agent's state, so that an idle
+     * agent wakes rarely. An agent has at most one such task.
+     *
+     * @param delay called on the agent's thread after every task and batch of messages. A shorter delay takes effect at
+     *     once, and a longer one after the next run
+     */
+    public void repeat(Supplier<Duration> delay, Runnable task) {
+        execute(() -> {
+            paced = new PacedTask(thread, delay, task, this::runGuarded);
+            paced.run();
+        });
+    }
+
     private void runGuarded(Runnable task) {
         try {
-            task.run();
-            afterBatch.run();
+            try {
+                task.run();
+                afterBatch.run();
+            } finally {
+                if (paced != null) {
+                    paced.adjust();
+                }
+            }
             // catch everything, because an uncaught exception would cancel a periodic task
         } catch (RuntimeException | Error e) {
             errors.record(name, e);

@@ -53,6 +53,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterKeys {
     private static final Duration TICK = Duration.ofMillis(250);
 
+    /** The longest interval between two ticks while the rotation is {@linkplain Rotation#isSteady steady}. */
+    private static final Duration MAX_STEADY_TICK = Duration.ofSeconds(2);
+
+    /** How long ticks stay frequent after the nodes have changed, because a node's address or identity may follow. */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
+
     /**
      * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
      * the clock was adjusted or the machine may have been restored from a snapshot.
@@ -88,6 +94,9 @@ public final class ClusterKeys {
         @Nullable
         IpAddress vtepOf(String name);
 
+        /** Returns whether the data path may be encrypting packets. */
+        boolean isEncrypting();
+
         /** Returns the signer and verifier of key exchanges. */
         PeerAuthenticator authenticator();
 
@@ -120,6 +129,7 @@ public final class ClusterKeys {
     private final @Nullable KeyRingFile file;
     private final Rotation rotation;
     private final RefusedPeers refusals;
+    private final Duration steadyTick;
     private final AtomicBoolean isTickPending = new AtomicBoolean();
 
     // Confined to the agent's thread.
@@ -129,6 +139,10 @@ public final class ClusterKeys {
     private AssociationTable table = AssociationTable.EMPTY;
     private SecurityAssociations installed = SecurityAssociations.NONE;
     private boolean isRingSaved = true;
+    private boolean isInstalled = true;
+    private boolean isStatusStale;
+    private long tickedNanos;
+    private long settledNanos;
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
     /** The names of the live nodes that do not have an outbound security association yet. */
@@ -160,6 +174,11 @@ public final class ClusterKeys {
         this.random = random;
         this.errors = errors;
         this.refusals = new RefusedPeers(name);
+        // Two ticks that are further apart than the pause threshold would look like a suspended process.
+        Duration withinPause = config.rotation().pause().multipliedBy(2).dividedBy(5);
+        this.steadyTick =
+                Duration.ofNanos(Math.clamp(withinPause.toNanos(), TICK.toNanos(), MAX_STEADY_TICK.toNanos()));
+        this.settledNanos = nanoClock.getAsLong() + SETTLING_TIME.toNanos();
         this.vteps = new VtepAssociations(name, node);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
@@ -198,7 +217,23 @@ public final class ClusterKeys {
 
     public void start() {
         installGossipKeys(rotation.ring()); // install the keys that were loaded from the key ring file
-        agent.repeat(TICK, this::tick);
+        agent.repeat(this::pollInterval, this::poll);
+    }
+
+    /** A node that encrypts keeps watching the clocks and its packet limits, which costs much less than a tick. */
+    private Duration pollInterval() {
+        return node.isEncrypting() || !isSteady() ? TICK : steadyTick;
+    }
+
+    private boolean isSteady() {
+        return nanoClock.getAsLong() - settledNanos >= 0 && isRingSaved && isInstalled && rotation.isSteady();
+    }
+
+    private void poll() {
+        detectRollback();
+        if (!isSteady() || nanoClock.getAsLong() - tickedNanos >= steadyTick.toNanos()) {
+            tick();
+        }
     }
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. Thread-safe. */
@@ -210,10 +245,15 @@ public final class ClusterKeys {
     }
 
     private void receive(KeyMessage message) {
+        isStatusStale = true;
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());
     }
 
     private void settle() {
+        if (!isStatusStale) {
+            return;
+        }
+        isStatusStale = false;
         rotation.settle(nanoClock.getAsLong());
         if (rotation.ring().isEmpty()) { // the leader may have just heard the last report that the first key waits for
             rotation.tick(nanoClock.getAsLong(), wallClock.getAsLong());
@@ -226,6 +266,8 @@ public final class ClusterKeys {
         if (!isTickPending.getAndSet(true)) {
             agent.execute(() -> {
                 isTickPending.set(false);
+                settledNanos = nanoClock.getAsLong() + SETTLING_TIME.toNanos();
+                detectRollback();
                 tick();
             });
         }
@@ -255,7 +297,8 @@ public final class ClusterKeys {
     }
 
     private void tick() {
-        detectRollback();
+        tickedNanos = nanoClock.getAsLong();
+        isStatusStale = true;
         // Call knowsAllNodes() before reading the member list, so that the list is at least as recent as the result.
         boolean areAllKnown = node.knowsAllNodes();
         updateMembers();
@@ -305,6 +348,7 @@ public final class ClusterKeys {
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
                     name);
             rotation.beginAnew(BootId.random(random), now);
+            isStatusStale = true;
         }
     }
 
@@ -334,10 +378,12 @@ public final class ClusterKeys {
 
     private void installAssociations() {
         SecurityAssociations next = vteps.resolve(table, members);
-        if (!next.equals(installed)) {
+        isInstalled = next.equals(installed);
+        if (!isInstalled) {
             try {
                 node.associate(next);
                 installed = next;
+                isInstalled = true;
             } catch (IOException | IllegalStateException e) {
                 errors.record(
                         // the installation is retried on the next tick

@@ -28,7 +28,7 @@ public final class NodeEncryption {
 
     private SecurityAssociations configured = SecurityAssociations.NONE;
     private SecurityAssociations derived = SecurityAssociations.NONE;
-    private @Nullable AeadEngine engine;
+    private volatile @Nullable AeadEngine engine;
 
     /**
      * Creates the encryption state of a node, initially without security associations.
@@ -97,7 +97,7 @@ public final class NodeEncryption {
                 .toList();
     }
 
-    /** Returns the AES-GCM engine, or null if it has not been loaded yet. */
+    /** Returns the AES-GCM engine, or null if it has not been loaded yet. Thread-safe. */
     @Nullable
     public AeadEngine engineInUse() {
         return engine;

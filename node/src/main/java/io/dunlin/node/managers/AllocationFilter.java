@@ -136,6 +136,11 @@ final class AllocationFilter {
         });
     }
 
+    /** Returns whether a later call to {@link #report} may report an announcement. */
+    boolean hasUnreported() {
+        return !unreported.isEmpty();
+    }
+
     private boolean isChecked(Row row) {
         return !row.owner().equals(self)
                 && (row.table().equals(EndpointRecord.TABLE) || row.table().equals(ServiceRecord.TABLE));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -26,7 +27,8 @@ public final class CheckedGossip {
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final AllocationFilter filter;
-    private final Semaphore updates = new Semaphore(0);
+    private final Semaphore wakeups = new Semaphore(0);
+    private final AtomicBoolean isUpdated = new AtomicBoolean();
     private final Runnable unwatch;
     private final Thread thread;
 
@@ -43,7 +45,10 @@ public final class CheckedGossip {
         this.nanoClock = nanoClock;
         this.errors = errors;
         this.filter = new AllocationFilter(self, managers.allocations());
-        this.unwatch = managers.watchAllocations(updates::release);
+        this.unwatch = managers.watchAllocations(() -> {
+            isUpdated.set(true);
+            wakeups.release();
+        });
         this.thread = Thread.ofVirtual().name("dunlin-allocations-" + self).unstarted(this::run);
     }
 
@@ -69,7 +74,16 @@ public final class CheckedGossip {
 
     /** Filters a batch of gossip updates, and delivers the accepted updates to the node. */
     public synchronized void learn(List<Update> batch) {
-        deliver(filter.filter(batch, nanoClock.getAsLong()));
+        boolean hadUnreported = filter.hasUnreported();
+        List<Update> accepted = filter.filter(batch, nanoClock.getAsLong());
+        if (!hadUnreported && filter.hasUnreported()) {
+            wakeups.release();
+        }
+        deliver(accepted);
+    }
+
+    private synchronized boolean hasUnreported() {
+        return filter.hasUnreported();
     }
 
     private void deliver(List<Update> changes) {
@@ -81,17 +95,22 @@ public final class CheckedGossip {
     private void run() {
         try {
             while (true) {
-                boolean isUpdated = updates.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                recheck(updates.drainPermits() > 0 || isUpdated);
+                if (hasUnreported()) {
+                    var _ = wakeups.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                } else {
+                    wakeups.acquire();
+                }
+                wakeups.drainPermits();
+                recheck();
             }
         } catch (InterruptedException e) {
             // The node is closing.
         }
     }
 
-    private synchronized void recheck(boolean isUpdated) {
+    private synchronized void recheck() {
         try {
-            if (isUpdated) {
+            if (isUpdated.getAndSet(false)) {
                 deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
             }
             filter.report(nanoClock.getAsLong(), onRejected);

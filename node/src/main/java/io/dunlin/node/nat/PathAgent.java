@@ -53,6 +53,9 @@ public final class PathAgent {
     /** The number of polls between two listings of the host's interfaces, which can be many. */
     private static final int POLLS_PER_LISTING = 10;
 
+    /** The polling interval while all routes are direct. */
+    private static final Duration IDLE_POLL_INTERVAL = POLL_INTERVAL.multipliedBy(POLLS_PER_LISTING);
+
     /** What the agent needs from its node. Called on the agent's thread. */
     public interface Node {
         /** Returns gossip's routing, or null while gossip is starting. */
@@ -147,7 +150,7 @@ public final class PathAgent {
 
     /** Starts the thread, in the network namespace of the caller. */
     public void start() {
-        agent.repeat(POLL_INTERVAL, this::poll);
+        agent.repeat(this::pollInterval, this::poll);
         dataPaths.paths().onFirstUse(() -> agent.execute(this::drainActive));
     }
 
@@ -255,6 +258,14 @@ public final class PathAgent {
         }
     }
 
+    private Duration pollInterval() {
+        return isIdle() ? IDLE_POLL_INTERVAL : POLL_INTERVAL;
+    }
+
+    private boolean isIdle() {
+        return !isEncrypting && node.routing() != null && !needsOtherAddresses();
+    }
+
     private void poll() {
         drainActive();
         boolean isListingDue = ++polls % POLLS_PER_LISTING == 0;
@@ -266,7 +277,7 @@ public final class PathAgent {
         } else if (isListingDue && needsOtherAddresses()) {
             updateSockets();
         }
-        if (isEncrypting || isListingDue) {
+        if (isEncrypting || isListingDue || isIdle()) {
             isInputStale = true;
         }
         isReportStale |= isEncrypting;
@@ -342,7 +353,7 @@ public final class PathAgent {
     /** Schedules a tick, unless a poll or an earlier tick comes first. */
     private void wakeAt(long deadline) {
         long delay = deadline - now();
-        if (delay >= POLL_INTERVAL.toNanos() || isAlarmSet && deadline - alarmNanos >= 0) {
+        if (delay >= pollInterval().toNanos() || isAlarmSet && deadline - alarmNanos >= 0) {
             return;
         }
         isAlarmSet = true;

@@ -86,6 +86,7 @@ public final class PathProber implements ProbeStage.Prober {
     private @Nullable PeerPaths paths;
     private List<Row> seen = List.of();
     private boolean isComplete;
+    private boolean isReportStale;
     private @Nullable Node started;
     private Set<String> silent = Set.of();
     private final Pings pings = new Pings();
@@ -191,6 +192,7 @@ public final class PathProber implements ProbeStage.Prober {
     private void handleResponse(Response response) {
         pings.onResponse(response.sender, response.number, response.nanos);
         if (paths != null) {
+            isReportStale = true;
             paths.onResponse(
                     response.sender, response.number, response.nanos, Instant.ofEpochMilli(wallClock.getAsLong()));
         }
@@ -203,6 +205,10 @@ public final class PathProber implements ProbeStage.Prober {
         }
         long now = nanoClock.getAsLong();
         updatePeers(current, node, now);
+        if (!isReportStale && !current.hasDueProbes(now)) {
+            return;
+        }
+        isReportStale = false;
         List<ProbeStage.Probe> probes = current.due(now, node::isAlive);
         if (!probes.isEmpty()) {
             node.sendProbes(probes.stream().map(this::clampSize).toList());
@@ -239,6 +245,7 @@ public final class PathProber implements ProbeStage.Prober {
         // The node processes a changed row on another thread, so what it reports now may still describe the old row.
         isComplete = rows.equals(seen);
         seen = rows;
+        isReportStale = true;
         var peers = new ArrayList<PeerPaths.Peer>();
         for (Row row : rows) {
             if (!row.key().equals(row.owner()) || row.owner().equals(name)) {

@@ -182,6 +182,16 @@ final class PeerPaths {
                 : new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, unusedNumber(), path.round);
     }
 
+    /** Returns whether {@link #due} would return any probe. */
+    boolean hasDueProbes(long nowNanos) {
+        for (Path path : paths.values()) {
+            if (path.isDue(nowNanos)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Returns the probes to send now. Call it about once a second.
      *

@@ -14,10 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointReconciler implements ResourceReconciler {
     /**
-     * The interval between checks of the workload's network namespace. It is short enough that a restarted workload
-     * becomes reachable within a second. Each check costs two system calls.
+     * The interval between checks while the workload's network namespace is missing. Each check costs two system calls.
      */
     static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /**
+     * The interval between checks while the endpoint is attached. It is short enough that a restarted workload becomes
+     * reachable within a second.
+     */
+    static final Duration ATTACHED_POLL_INTERVAL = Duration.ofMillis(600);
 
     private final String name;
     private final Workload workload;
@@ -68,7 +73,7 @@ public final class EndpointReconciler implements ResourceReconciler {
         ResourceFactory.Handle handle = attached;
         Optional<String> outdated = handle == null ? Optional.empty() : handle.staleReason();
         if (handle != null && outdated.isEmpty()) {
-            return POLL_INTERVAL;
+            return ATTACHED_POLL_INTERVAL;
         }
         outdated.ifPresent(why -> {
             log.accept(name + " needs a new address: " + why);

@@ -53,6 +53,7 @@ class ClusterKeysTest {
     /** An executor that runs its periodic task only when the test calls it. */
     private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
         Runnable tick = () -> {};
+        Duration interval = Duration.ZERO;
 
         ManualExecutor() {
             super(0);
@@ -67,6 +68,7 @@ class ClusterKeysTest {
         @SuppressWarnings("NullAway") // the result is never used
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
             tick = task;
+            interval = Duration.ofNanos(unit.toNanos(delay));
             return null;
         }
     }
@@ -79,6 +81,9 @@ class ClusterKeysTest {
         final Set<String> unknown = new HashSet<>();
         SecurityAssociations given = SecurityAssociations.NONE;
         boolean knowsAllNodes;
+        boolean isEncrypting = true;
+        int memberQueries;
+        String reported = "";
         int refusals;
         List<String> gossipKeys = List.of();
         long sealedByGossipKey;
@@ -94,10 +99,16 @@ class ClusterKeysTest {
 
         @Override
         public List<Row> nodes() {
+            memberQueries++;
             return nodes.values().stream()
                     .filter(each -> !failed.contains(each.name) && !left.contains(each.name))
                     .map(each -> new Row("nodes", each.name, Bytes.EMPTY, each.name, 1, 1))
                     .toList();
+        }
+
+        @Override
+        public boolean isEncrypting() {
+            return isEncrypting;
         }
 
         @Override
@@ -151,6 +162,16 @@ class ClusterKeysTest {
             given = associations;
         }
 
+        /** Reports a change of the nodes or their addresses, as gossip does. */
+        void reportNodeChanges() {
+            String current = List.of(nodes.keySet(), failed, left, unknown, addressOwners)
+                    .toString();
+            if (!current.equals(reported)) {
+                reported = current;
+                keys.onNodesChanged();
+            }
+        }
+
         List<IpAddress> sendsTo() {
             return given.outbound().stream()
                     .map(SecurityAssociations.Outbound::vtep)
@@ -194,6 +215,7 @@ class ClusterKeysTest {
             wallMillis += TICK.toMillis();
             for (TestNode each : nodes.values()) {
                 if (!failed.contains(each.name) && !left.contains(each.name)) {
+                    each.reportNodeChanges();
                     each.thread.tick.run();
                 }
             }
@@ -208,6 +230,34 @@ class ClusterKeysTest {
         for (TestNode each : nodes.values()) {
             each.keys.stop();
             each.keys.wipe();
+        }
+    }
+
+    @Test
+    void aSteadyNodeTicksRarelyUntilARotationIsRequested() throws IOException {
+        start("a", "b");
+        TestNode a = node("a");
+        a.isEncrypting = false;
+        a.memberQueries = 0;
+        pass(Duration.ofSeconds(10));
+        assertThat(a.memberQueries).isBetween(5, 7);
+        assertThat(a.thread.interval).isEqualTo(Duration.ofSeconds(2));
+
+        a.keys.rotate();
+        assertThat(a.thread.interval).isEqualTo(TICK);
+    }
+
+    @Test
+    void aSteadyNodeThatEncryptsDetectsAClockJumpWithinOneTick() throws IOException {
+        start("a", "b");
+        TestNode a = node("a");
+        assertThat(a.thread.interval).isEqualTo(TICK);
+        for (int phase = 0; phase < 2; phase++) {
+            SecurityAssociations before = a.given;
+            wallMillis += A_MINUTE.toMillis();
+            pass(TICK);
+            assertThat(a.given).isNotEqualTo(before);
+            pass(A_MINUTE);
         }
     }
 
@@ -362,7 +412,7 @@ class ClusterKeysTest {
         pass(Duration.ofSeconds(2));
         assertThat(node("c").keys.status().epoch()).isOne();
         node("c").sealedByGossipKey = 1L << 30;
-        pass(Duration.ofSeconds(2));
+        pass(Duration.ofSeconds(3));
         assertThat(node("c").keys.status().epoch()).isEqualTo(2);
         pass(A_MINUTE);
         assertThat(node("a").keys.status().epoch()).isEqualTo(2);

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 final class ManagerContactMonitor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /** The polling interval while there is no problem. It delays only the log line, not the node's status. */
+    private static final Duration HEALTHY_POLL_INTERVAL = Duration.ofSeconds(5);
+
     /**
      * The number of failed polls to tolerate before logging. This allows enough time for a manager restart or a leader
      * election.
@@ -45,7 +48,7 @@ final class ManagerContactMonitor implements AutoCloseable {
                         }
                         failedPolls = 0;
                     }
-                    host.pause().sleep(POLL_INTERVAL);
+                    host.pause().sleep(failedPolls == 0 ? HEALTHY_POLL_INTERVAL : POLL_INTERVAL);
                 }
             } catch (InterruptedException e) {
                 // The node is shutting down.

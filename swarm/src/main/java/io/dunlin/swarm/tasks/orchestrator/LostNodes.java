@@ -10,6 +10,7 @@ import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +64,6 @@ final class LostNodes implements AutoCloseable {
 
     private int failures; // confined to the detector's thread
 
-    /** Whether this node is the leader of a swarm that runs tasks. Confined to the detector's thread. */
-    private boolean isWatching;
-
     private record Probe(long timeNanos, int misses) {}
 
     /**
@@ -102,11 +100,28 @@ final class LostNodes implements AutoCloseable {
         try {
             while (true) {
                 runRound();
-                rounds.await(POLL_INTERVAL, isWatching || failures > 0 ? Duration.ZERO : LeaderRounds.UNTIL_EVENT);
+                rounds.await(POLL_INTERVAL, idleFor());
             }
         } catch (InterruptedIOException e) {
             // The detector was closed.
         }
+    }
+
+    /** Causes another round, because gossip reports other nodes as up than before. Thread-safe. */
+    void onGossipChanged() {
+        rounds.wake();
+    }
+
+    /** Returns the time until the next probe is due, unless gossip, the cluster state or the leader changes. */
+    Duration idleFor() {
+        long now = host.nanoClock().getAsLong();
+        if (failures > 0 || probes.keySet().stream().anyMatch(id -> isDue(id, now))) {
+            return Duration.ZERO;
+        }
+        return probes.values().stream()
+                .map(probe -> Duration.ofNanos(probe.timeNanos() + REPROBE_NANOS - now))
+                .min(Comparator.naturalOrder())
+                .orElse(LeaderRounds.UNTIL_EVENT);
     }
 
     /** Probes the nodes that are due, and updates the set of lost nodes. */
@@ -114,8 +129,7 @@ final class LostNodes implements AutoCloseable {
         try {
             Optional<? extends ClusterStore> manager =
                     member.manager().filter(each -> each.leader().equals(Optional.of(member.node())));
-            isWatching = manager.isPresent() && manager.get().read(ClusterState::runsTasks);
-            if (isWatching) {
+            if (manager.isPresent() && manager.get().read(ClusterState::runsTasks)) {
                 probe(manager.get());
             } else {
                 probes.clear();

@@ -100,6 +100,7 @@ public final class Orchestrator implements AutoCloseable {
     private final FailureLog serviceErrors;
     private final LeaderRounds rounds;
     private final Thread thread;
+    private Runnable unwatchPeers = () -> {};
 
     // The following fields are confined to the orchestrator's thread.
     private final ExpectedNodes expected;
@@ -127,6 +128,7 @@ public final class Orchestrator implements AutoCloseable {
      */
     public Orchestrator(ClusterMember member, Host host, OverlayNode node, Consumer<String> log) {
         this(member, host, () -> liveNames(node), log);
+        unwatchPeers = node.peers().watch(lost::onGossipChanged);
         lost.start();
         thread.start();
     }
@@ -390,6 +392,7 @@ public final class Orchestrator implements AutoCloseable {
 
     @Override
     public void close() {
+        unwatchPeers.run();
         lost.close();
         rounds.close();
         thread.interrupt();

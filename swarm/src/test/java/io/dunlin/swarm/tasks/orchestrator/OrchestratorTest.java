@@ -254,6 +254,22 @@ class OrchestratorTest {
     }
 
     @Test
+    void theLostNodeDetectorPollsOnlyWhileANodeIsInDoubt() {
+        create(Replicas.of(3));
+        converge();
+        assertThat(orchestrator.lostNodes().idleFor()).isEqualTo(LeaderRounds.UNTIL_EVENT);
+
+        partitionNodeC();
+        gossipMembers.remove("c");
+        round();
+        assertThat(orchestrator.lostNodes().idleFor()).isZero();
+
+        converge();
+        assertThat(orchestrator.lostNodes().current()).containsExactly(c.node());
+        assertThat(orchestrator.lostNodes().idleFor()).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    }
+
+    @Test
     void theTaskOfALostNodeIsRescheduledAndStoppedWhenTheNodeReturns() {
         create(Replicas.of(3));
         converge();
