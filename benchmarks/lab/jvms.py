@@ -1,0 +1,70 @@
+"""Runs Java programs in the lab's namespaces, with or without the agent, and talks to them through their standard streams."""
+
+import base64
+import os
+import pathlib
+import select
+import subprocess
+
+from hosts import Hosts, run
+
+HOME = pathlib.Path(__file__).resolve().parents[2]
+
+
+def find_jdk():
+    script = 'program=benchmarks/lab; . "$1/tools/launch.bash"; find_jdk; echo "$jdk"'
+    return run("bash", "-euc", script, "agent", str(HOME)).strip()
+
+
+def build(jdk, programs):
+    """Compiles the programs, and returns their class path."""
+    jars, classes = programs / "target/class-path.txt", programs / "target/classes"
+    if not jars.exists() or jars.stat().st_mtime < (programs / "pom.xml").stat().st_mtime:
+        run("env", f"JAVA_HOME={jdk}", "mvn", "--batch-mode", "--quiet", "--file", str(programs / "pom.xml"), f"-Dmdep.outputFile={jars}",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath", timeout=600)
+        jars.touch()
+    class_path = f"{classes}:{jars.read_text().strip()}"
+    run(f"{jdk}/bin/javac", "-d", str(classes), "-cp", class_path, *map(str, programs.glob("src/**/*.java")))
+    return class_path
+
+
+class Jvms(Hosts):
+    """Hosts that run the programs of one Maven project."""
+
+    def __init__(self, directory, prefix, names, programs, jar):
+        super().__init__(directory, prefix, names)
+        self.jar = jar
+        self.jdk = find_jdk()
+        self.class_path = build(self.jdk, programs)
+        self.jvms = {}
+        self.keys = self.directory / "cluster.keys"
+        self.keys.touch(0o600)
+        self.keys.write_bytes(base64.b64encode(os.urandom(32)) + b"\n")
+
+    def agent(self, name, number, join="192.168.39.1"):
+        """Returns the flags that make a JVM a node of the encrypted network. The first node has nothing to join."""
+        return [f"-javaagent:{self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
+                f"address=192.168.39.{number}" + (f",join={join}" if join else "")]
+
+    def jvm(self, name, host, flags, program, *arguments):
+        """Starts a JVM, and waits until its program is ready."""
+        command = ["ip", "netns", "exec", self.ns(host), f"{self.jdk}/bin/java", *flags, "-cp", self.class_path,
+                   program, *arguments]
+        with open(self.directory / f"{name}.log", "w") as log:
+            process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True,
+                                       env={**os.environ, "XDG_RUNTIME_DIR": str(self.directory)})
+        self.processes.append((process, f"{name}.log"))
+        self.jvms[name] = process
+        self.answer(name, 90)
+        return process
+
+    def answer(self, name, seconds):
+        output = self.jvms[name].stdout
+        line = output.readline() if select.select([output], [], [], seconds)[0] else ""
+        if not line:
+            raise RuntimeError(f"{name} exited, or did not answer within {seconds} s: {self.log(f'{name}.log')[-600:]}")
+        return line
+
+    def ask(self, client, command, secs):
+        print(command, file=self.jvms[client].stdin, flush=True)
+        return self.answer(client, secs + 60)
