@@ -14,7 +14,9 @@ import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.StreamCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,8 @@ final class PushPuller {
     private int watched;
     private int idleLeft;
     private int exchangesLeft;
+
+    private final Set<InetSocketAddress> awaitingRoute = new HashSet<>();
 
     PushPuller(
             Profile profile,
@@ -184,7 +188,22 @@ final class PushPuller {
      * with the key ring's primary key, which may be the only key that the peer has.
      */
     void join(InetSocketAddress address, Consumer<Exchange> done) {
-        routing.beforeJoin(address, to -> joinDirectly(to, done), error -> done.accept(new Exchange(0, error)));
+        awaitingRoute.add(address);
+        routing.beforeJoin(
+                address,
+                to -> {
+                    awaitingRoute.remove(address);
+                    joinDirectly(to, done);
+                },
+                error -> {
+                    awaitingRoute.remove(address);
+                    done.accept(new Exchange(0, error));
+                });
+    }
+
+    /** Returns whether a join through the given address is waiting for a link or for the dial-back check. */
+    boolean isAwaitingRoute(InetSocketAddress address) {
+        return awaitingRoute.contains(address);
     }
 
     /** Joins without waiting for routing's dial-back check. */

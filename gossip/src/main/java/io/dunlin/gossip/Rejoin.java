@@ -106,6 +106,7 @@ final class Rejoin implements Observer {
 
     private List<InetSocketAddress> missingSeeds() {
         var missing = new ArrayList<>(seeds);
+        missing.removeIf(pushPuller::isAwaitingRoute); // A second join would open a second link.
         table.states().forEach(state -> {
             if (MemberTable.isLive(state)) {
                 missing.remove(state.address());
