@@ -38,9 +38,14 @@ final class PeerPaths {
 
     /**
      * The delay between a probe response and the next probe to that peer, with ±25% jitter. In a large cluster the
-     * effective interval is longer, because of {@link #MAX_PEERS_PER_TICK}.
+     * interval is longer, because of {@link #INTERVAL_PER_PEER} and {@link #MAX_PEERS_PER_TICK}.
      */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
+
+    /** The interval grows by this much per peer, so an idle node's probe traffic is constant from 33 to 200 peers. */
+    private static final Duration INTERVAL_PER_PEER = Duration.ofMillis(300);
+
+    private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
     /**
      * The maximum number of peers probed per call to {@link #due}. This limits probe traffic to a few kilobytes per
@@ -262,8 +267,9 @@ final class PeerPaths {
     }
 
     private long jitteredInterval() {
-        long quarter = PROBE_INTERVAL.toNanos() / 4;
-        return PROBE_INTERVAL.toNanos() + random.nextLong(-quarter, quarter);
+        long interval = Math.clamp(
+                paths.size() * INTERVAL_PER_PEER.toNanos(), PROBE_INTERVAL.toNanos(), MAX_INTERVAL.toNanos());
+        return interval + random.nextLong(-interval / 4, interval / 4);
     }
 
     /**

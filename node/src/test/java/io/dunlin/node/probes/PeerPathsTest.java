@@ -181,6 +181,15 @@ class PeerPathsTest {
         assertThat(sent - before).as("one probe in ten seconds, to the other").isLessThan(10);
     }
 
+    @Test
+    void twoHundredPeersAreProbedOnceAMinute() {
+        meet(IntStream.range(0, 200).mapToObj(n -> peer("n" + n, n)).toArray(Peer[]::new));
+        pass(120);
+        int before = sent;
+        pass(600);
+        assertThat(sent - before).isBetween(9 * 200, 11 * 200);
+    }
+
     /** With many peers, each is probed less often, and peers with a lost probe take priority. */
     @Test
     void theProbeRateIsBoundedWithManyPeers() {
