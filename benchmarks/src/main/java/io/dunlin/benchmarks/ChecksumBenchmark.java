@@ -56,6 +56,27 @@ public class ChecksumBenchmark {
         private int bytes;
     }
 
+    /** Sums heap memory before the measurement, as a node does for loopback traffic and reassembled datagrams. */
+    @State(Scope.Thread)
+    public static class HeapHistory {
+        private long sum;
+
+        @Setup
+        public void sumBothKinds() {
+            Memory heap = Memory.of(new byte[1400]);
+            Memory direct = Memory.allocate(1400);
+            for (int i = 0; i < 100_000; i++) {
+                sum += InternetChecksum.sum(i % 16 == 0 ? heap : direct, 0, 1400);
+            }
+        }
+    }
+
+    /** Must be as fast as {@link #sum} for 1,400 bytes. Otherwise, heap memory has polluted the loop's type profile. */
+    @Benchmark
+    public long sumAfterHeapMemory(Packet on, HeapHistory history) {
+        return history.sum + InternetChecksum.sum(on.memory, on.offset, 1400);
+    }
+
     @Benchmark
     public long sum(Packet on, Length length) {
         return InternetChecksum.sum(on.memory, on.offset, length.bytes);

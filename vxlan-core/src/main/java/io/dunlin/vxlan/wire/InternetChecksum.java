@@ -27,7 +27,10 @@ public final class InternetChecksum {
         int at = from;
         int rest = bytes;
         if (bytes >= LOOP_THRESHOLD) {
-            sum = sumOfWords(memory.segment(), from, bytes >>> 3);
+            MemorySegment segment = memory.segment();
+            sum = segment.isNative()
+                    ? sumOfNativeWords(segment, from, bytes >>> 3)
+                    : sumOfHeapWords(memory, from, bytes >>> 3);
             at += bytes & ~7;
             rest = bytes & 7;
         }
@@ -71,11 +74,23 @@ public final class InternetChecksum {
      * Sums {@code words} 8-byte words in a loop that C2 can vectorize: an int counter with step 1, one load, one
      * accumulator and no manual unrolling. It reaches 60 GB/s at 1,400 bytes, compared with 21 GB/s for two
      * accumulators and a long byte counter (docs/adr/0011, ChecksumBenchmark).
+     *
+     * <p>Only native segments may reach this loop. A few heap segments are enough to pollute its type profile, and C2
+     * then compiles it without vector instructions for all callers (docs/adr/0054).
      */
-    private static long sumOfWords(MemorySegment memory, long from, int words) {
+    private static long sumOfNativeWords(MemorySegment memory, long from, int words) {
         long sum = 0;
         for (int i = 0; i < words; i++) {
             sum += halves(memory.get(LONG, from + 8L * i));
+        }
+        return sum;
+    }
+
+    /** Sums words on the heap. It avoids the segment API, so that it shares no type profile with the native loop. */
+    private static long sumOfHeapWords(Memory memory, int from, int words) {
+        long sum = 0;
+        for (int i = 0; i < words; i++) {
+            sum += word(memory, from + 8 * i);
         }
         return sum;
     }

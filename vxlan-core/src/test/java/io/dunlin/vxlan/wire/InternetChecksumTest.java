@@ -48,9 +48,12 @@ class InternetChecksumTest {
         var padded = new byte[from + bytes.length];
         Arrays.fill(padded, 0, from, (byte) 0x5a);
         System.arraycopy(bytes, 0, padded, from, bytes.length);
-        Memory memory = Memory.of(padded);
-        assertThat(InternetChecksum.finish(InternetChecksum.sum(memory, from, bytes.length)))
-                .isEqualTo(SlowChecksum.of(bytes));
+        try (var arena = Arena.ofConfined()) {
+            for (Memory memory : new Memory[] {Memory.of(padded), Memory.copyOf(arena, padded)}) {
+                assertThat(InternetChecksum.finish(InternetChecksum.sum(memory, from, bytes.length)))
+                        .isEqualTo(SlowChecksum.of(bytes));
+            }
+        }
     }
 
     @Test
