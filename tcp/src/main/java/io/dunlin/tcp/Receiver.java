@@ -41,6 +41,7 @@ final class Receiver {
     private static final int REDUCED_GROWTH_WINDOWS = 32;
 
     private final ReceiveBuffer buffer = new ReceiveBuffer();
+    private final HeldAcks heldAcks = new HeldAcks();
     private final BufferBudget budget;
 
     /**
@@ -79,6 +80,7 @@ final class Receiver {
     private int segment;
     private int unacknowledged;
     private boolean isImmediate;
+    private boolean isHeld;
     private long due = NEVER;
     private int readSinceRaise;
 
@@ -201,6 +203,7 @@ final class Receiver {
                 duplicateLeft = from;
                 duplicateRight = to;
             }
+            heldAcks.onCongestion();
             isImmediate = true;
             return;
         }
@@ -218,7 +221,13 @@ final class Receiver {
         int before = next;
         next = buffer.put(next, begin, segment, begin - from, bytes);
         // Acknowledge immediately if data is missing or a gap was filled (RFC 5681 section 4.2).
-        isImmediate |= hadGaps || next == before || end != to;
+        boolean isIrregular = hadGaps || next == before || end != to;
+        isImmediate |= isIrregular;
+        if (isIrregular || segment.isMarked) {
+            heldAcks.onCongestion();
+        } else {
+            heldAcks.onData(bytes, nowNanos);
+        }
         commit(nowNanos);
     }
 
@@ -266,8 +275,10 @@ final class Receiver {
         if (Sequence.isAfter(sequence, committed)) {
             unacknowledged += sequence - committed;
             committed = sequence;
-            isImmediate |= unacknowledged >= 2 * segment; // RFC 5681 section 4.2
-            due = due == NEVER ? nowNanos + ACK_DELAY : due;
+            boolean isDue = unacknowledged >= 2 * segment; // RFC 5681 section 4.2
+            isHeld = isDue && heldAcks.tryHold(unacknowledged, limit);
+            isImmediate |= isDue && !isHeld;
+            due = Math.min(due, nowNanos + (isHeld ? HeldAcks.TIMEOUT : ACK_DELAY));
         }
     }
 
@@ -403,7 +414,11 @@ final class Receiver {
 
     // ------------------------------------------------------------------ acknowledging
 
-    boolean isAcknowledgmentDue(long nowNanos) {
+    /** Returns whether the caller must send an ACK now. */
+    boolean pollAcknowledgment(long nowNanos) {
+        if (isHeld && nowNanos >= due) {
+            heldAcks.onTimeout();
+        }
         return isImmediate || nowNanos >= due;
     }
 
@@ -420,6 +435,7 @@ final class Receiver {
      */
     int advertiseWindow(boolean isSyn) {
         unacknowledged = 0;
+        isHeld = false;
         isImmediate = false;
         due = NEVER;
         if (isPruned) {

@@ -445,7 +445,7 @@ final class Sender {
             return;
         }
         long timeout = rtt.timeout();
-        long probeTimeout = 2 * rtt.smoothed() + (scoreboard.end(0) == next ? MAX_ACK_DELAY : 0);
+        long probeTimeout = 2 * rtt.smoothed() + (scoreboard.end(0) == next ? MAX_ACK_DELAY : HeldAcks.MAX_DELAY);
         boolean isProbe = isSackEnabled && !isInRound && !probe.isInFlight() && rtt.isKnown() && probeTimeout < timeout;
         timer.set(isProbe ? Reason.PROBE : Reason.TIMEOUT, nowNanos + (isProbe ? probeTimeout : timeout));
     }

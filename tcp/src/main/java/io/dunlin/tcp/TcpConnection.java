@@ -726,7 +726,7 @@ public final class TcpConnection {
     }
 
     private void acknowledgeIfDue() {
-        if (state != TcpState.CLOSED && state != TcpState.SYN_SENT && receiver.isAcknowledgmentDue(stack.now())) {
+        if (state != TcpState.CLOSED && state != TcpState.SYN_SENT && receiver.pollAcknowledgment(stack.now())) {
             output.send(TcpHeader.FLAG_ACK, sender.sequenceWithoutData());
         }
     }

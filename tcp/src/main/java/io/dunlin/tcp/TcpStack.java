@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class TcpStack {
-    static final int SEND_BUFFER = 1 << 20;
+    static final int SEND_BUFFER = 1 << 21;
     static final int INITIAL_WINDOW = 1 << 17;
     static final int MAX_WINDOW = 1 << 22;
     static final int MIN_BUFFER = 1 << 12;

@@ -98,6 +98,20 @@ class SendingRulesTest {
     }
 
     @Test
+    void aHeldAckCausesNoTailLossProbe() {
+        connection.write(DATA, 0, 4000);
+        script.last();
+        script.advanceTime(2 * 10 + TimeUnit.NANOSECONDS.toMillis(HeldAcks.MAX_DELAY) - 1)
+                .assertSilent();
+    }
+
+    @Test
+    void theSendBufferGrowsToTwoMebibytes() {
+        var data = new byte[3 << 20];
+        assertThat(connection.write(data, 0, data.length)).isEqualTo(2 << 20);
+    }
+
+    @Test
     void rfc1191SegmentsFitTheReportedPathMtu() {
         connection.write(DATA, 0, 4000);
         Segment first = script.next();
