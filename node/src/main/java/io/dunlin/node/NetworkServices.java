@@ -165,7 +165,12 @@ public final class NetworkServices {
     private void announce(ServiceRecord record) {
         node.services().announce(record.key(), record);
         ClusterMember member = node.member();
-        if (member != null) {
+        if (member == null) {
+            return;
+        }
+        if (node.addresses().distributesService(networkName(), record.spec().name())) {
+            member.withdrawService(record.key()); // An earlier definition may have been announced.
+        } else {
             member.announce(record);
         }
     }
@@ -188,7 +193,11 @@ public final class NetworkServices {
      * local service adopts that older definition. The caller must hold the node's lock.
      */
     void adoptOlderDefinitions() {
-        services.forEach((name, service) -> {
+        definitions().contestedNames().forEach(name -> {
+            OverlayService service = services.get(name);
+            if (service == null) {
+                return;
+            }
             ServiceRecord own = service.record();
             ServiceRecord oldest = definitions().oldest(name);
             if (oldest == null || !oldest.isOlderThan(own)) {

@@ -2,8 +2,8 @@ package io.dunlin.cluster.bytes;
 
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.Subnet;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -13,7 +13,14 @@ import java.util.function.BiConsumer;
  * prefixed with their size.
  */
 public final class ByteWriter {
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private byte[] bytes = new byte[64];
+    private int length;
+
+    private void reserve(int more) {
+        if (more > bytes.length - length) {
+            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(length, more), 2 * bytes.length));
+        }
+    }
 
     public ByteWriter int64(long int64) {
         return int32((int) (int64 >>> Integer.SIZE)).int32((int) int64);
@@ -21,20 +28,20 @@ public final class ByteWriter {
 
     public ByteWriter int32(int int64) {
         for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            bytes.write(int64 >>> shift);
+            octet(int64 >>> shift);
         }
         return this;
     }
 
     /** Writes the lowest eight bits of a number. */
     public ByteWriter octet(int value) {
-        bytes.write(value);
+        reserve(1);
+        bytes[length++] = (byte) value;
         return this;
     }
 
     public ByteWriter bool(boolean isSet) {
-        bytes.write(isSet ? 1 : 0);
-        return this;
+        return octet(isSet ? 1 : 0);
     }
 
     /**
@@ -43,19 +50,19 @@ public final class ByteWriter {
      */
     @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals of each enum.
     public ByteWriter constant(Enum<?> constant) {
-        bytes.write(constant.ordinal());
-        return this;
+        return octet(constant.ordinal());
     }
 
     public ByteWriter byteArray(byte[] byteArray) {
         int32(byteArray.length);
-        bytes.writeBytes(byteArray);
-        return this;
+        return bytes(byteArray);
     }
 
     /** Writes bytes without a length prefix. */
     public ByteWriter bytes(byte[] more) {
-        bytes.writeBytes(more);
+        reserve(more.length);
+        System.arraycopy(more, 0, bytes, length, more.length);
+        length += more.length;
         return this;
     }
 
@@ -69,8 +76,7 @@ public final class ByteWriter {
 
     public ByteWriter subnet(Subnet subnet) {
         address(subnet.base());
-        bytes.write(subnet.prefix());
-        return this;
+        return octet(subnet.prefix());
     }
 
     public <T> ByteWriter list(Collection<T> list, BiConsumer<ByteWriter, T> write) {
@@ -86,6 +92,6 @@ public final class ByteWriter {
     }
 
     public byte[] toBytes() {
-        return bytes.toByteArray();
+        return Arrays.copyOf(bytes, length);
     }
 }

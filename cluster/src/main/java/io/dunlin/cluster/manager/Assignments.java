@@ -7,12 +7,15 @@ import io.dunlin.cluster.manager.NetworkAllocations.Digest;
 import io.dunlin.cluster.manager.NetworkAllocations.Shard;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ViewDelta;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -139,6 +142,30 @@ public final class Assignments {
                 .anyMatch(service -> !service.hasRulesOf(before.getOrDefault(service.id(), service)));
     }
 
+    /** Returns whether other assignments have the same encoding. */
+    boolean isSameAs(Assignments other) {
+        return index == other.index && hasKeysOf(other) && view.equals(other.view) && allocations.equals(other.allocations) && roster.equals(other.roster);
+    }
+
+    private boolean hasKeysOf(Assignments other) {
+        return Arrays.deepEquals(gossipKeys.toArray(), other.gossipKeys.toArray());
+    }
+
+    /**
+     * Returns whether a node that crashes may restart from earlier assignments instead of these. That holds in a large
+     * swarm if only other nodes and services without access rules have changed.
+     */
+    boolean mayBeStoredLater(Assignments earlier) {
+        return roster.filter(Roster::isLarge).isPresent()
+                && hasKeysOf(earlier)
+                && view.services(List.of()).equals(earlier.view.services(List.of()))
+                && restrictedServices().equals(earlier.restrictedServices());
+    }
+
+    private List<ServiceEntry> restrictedServices() {
+        return view.services().stream().filter(ServiceEntry::hasRules).toList();
+    }
+
     private Stream<NodeView.Task> tasks() {
         return view.tasks().stream().flatMap(List::stream);
     }
@@ -161,10 +188,19 @@ public final class Assignments {
                 ? Set.copyOf(
                         new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).list(Digest::read))
                 : Set.of();
-        var out = new ByteWriter()
-                .int64(index)
-                .byteArray(hasView ? new byte[0] : view.toBytes())
-                .list(gossipKeys, ByteWriter::byteArray);
+        return encode(hasView ? new byte[0] : view.toBytes(), hasShards);
+    }
+
+    /** Encodes the difference from earlier assignments, with a {@link ViewDelta} in place of the view. */
+    byte[] toDelta(Assignments base) {
+        var hasShards = new HashSet<Digest>();
+        base.allocations.ifPresent(all -> shards(all).forEach(shard -> hasShards.add(shard.digest())));
+        base.roster.ifPresent(all -> hasShards.add(all.digest()));
+        return encode(view.equals(base.view) ? new byte[0] : ViewDelta.between(base.view, view), hasShards);
+    }
+
+    private byte[] encode(byte[] viewBytes, Set<Digest> hasShards) {
+        var out = new ByteWriter().int64(index).byteArray(viewBytes).list(gossipKeys, ByteWriter::byteArray);
         allocations.ifPresent(all -> out.list(all, (each, network) -> network.write(each, hasShards)));
         roster.ifPresent(all -> all.write(out, hasShards));
         return out.toBytes();
@@ -186,10 +222,20 @@ public final class Assignments {
      * @throws MalformedBytesException if the delta does not apply to {@code before}, or was written by a later version
      */
     static Assignments read(byte[] update, Optional<Assignments> before) {
+        return decode(update, before, NodeView::read);
+    }
+
+    /** Decodes the output of {@link #toDelta}. */
+    static Assignments readDelta(byte[] delta, Assignments base) {
+        return decode(delta, Optional.of(base), bytes -> ViewDelta.apply(base.view, bytes));
+    }
+
+    private static Assignments decode(
+            byte[] update, Optional<Assignments> before, Function<byte[], NodeView> readView) {
         var in = new ByteReader(update);
         long index = in.int64();
         byte[] viewBytes = in.byteArray();
-        NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : NodeView.read(viewBytes);
+        NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : readView.apply(viewBytes);
         List<byte[]> keys = in.list(ByteReader::byteArray);
         if (in.isAtEnd()) {
             return new Assignments(index, view, keys);

@@ -107,8 +107,10 @@ public final class Manager implements ClusterStore, Closeable {
         this.requests = new RequestSequence(raftIdentity.self().node(), host.clock());
         this.rpc = new RpcClient(identity::tls, host.nanoClock());
         this.peers = new PeerLinks(setup.book(), rpc, host, identity::endorsement);
-        var watches = new Watches(this::assignments);
         var thread = new ManagerThread(setup.name(), CLOCK_SPEED);
+        var pacer = new UpdatePacer(
+                (delay, task) -> thread.schedule(task, CLOCK_SPEED * delay.toNanos(), TimeUnit.NANOSECONDS));
+        var watches = new Watches(this::assignments, pacer, host.random().nextLong());
         this.consensus = Consensus.start(
                 raftIdentity,
                 new Consensus.Environment(

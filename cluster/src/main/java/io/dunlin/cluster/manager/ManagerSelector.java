@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +25,9 @@ import java.util.stream.Stream;
  * only one of them, so a call never waits for one address after another to time out. Thread-safe.
  *
  * <ol>
- *   <li>It tries the addresses that are known to work: the managers in random order, which balances the workers across
- *       them, and then the {@link EntryPoints}. The other managers are pinged in the background.
+ *   <li>It tries the addresses that are known to work: the managers, and then the {@link EntryPoints}. The order
+ *       of the managers follows from the node's ID, so a node stays with the manager that can send it deltas, a clone
+ *       meets its original there, and the nodes are balanced. The other managers are pinged in the background.
  *   <li>It pings the remaining addresses at the same time, and tries them in the order in which they respond.
  *   <li>It does the same with the former managers, which may have been promoted again.
  * </ol>
@@ -34,6 +36,7 @@ final class ManagerSelector {
     private static final Duration PING_INTERVAL = Duration.ofMinutes(1);
 
     private final Supplier<Addresses> addresses;
+    private final String node;
     private final Call<?> ping;
     private final Host host;
 
@@ -55,7 +58,8 @@ final class ManagerSelector {
 
     private record Ping(InetSocketAddress address, CompletableFuture<Optional<IOException>> failure, long repeatAt) {}
 
-    ManagerSelector(Supplier<Addresses> addresses, Call<?> ping, Host host) {
+    ManagerSelector(String node, Supplier<Addresses> addresses, Call<?> ping, Host host) {
+        this.node = node;
         this.addresses = addresses;
         this.ping = ping;
         this.host = host;
@@ -119,7 +123,7 @@ final class ManagerSelector {
 
     private List<InetSocketAddress> preferred(Addresses known) {
         var ordered = new ArrayList<>(known.managers());
-        Collections.shuffle(ordered, host.random());
+        Collections.shuffle(ordered, new SplittableRandom(node.hashCode()));
         ordered.addAll(known.entryPoints());
         return ordered;
     }

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 public final class Roster {
     static final Roster EMPTY = new Roster(List.of(), List.of());
 
+    /** The number of nodes above which a swarm trades a little latency for less work per change (docs/adr/0057). */
+    public static final int LARGE_SWARM = 32;
+
     /** The number of earlier versions from which a manager can send a delta. */
     private static final int MAX_HISTORY = 16;
 
@@ -95,6 +98,10 @@ public final class Roster {
     /** Returns the node with the given unique name, or empty if the swarm has none. */
     public Optional<Entry> find(String name) {
         return Optional.ofNullable(byName.get(name));
+    }
+
+    public boolean isLarge() {
+        return byName.size() > LARGE_SWARM;
     }
 
     /** Returns the roster of the given nodes, which are sorted by ID. Returns this roster if nothing has changed. */

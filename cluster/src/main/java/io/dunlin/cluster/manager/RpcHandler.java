@@ -21,12 +21,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** Serves a manager's RPCs on one connection. The {@link Authorizer} checks each RPC before it runs. */
 final class RpcHandler implements RpcServer.Handler {
@@ -114,14 +116,13 @@ final class RpcHandler implements RpcServer.Handler {
             }
             case WATCH -> {
                 components.registrar.recordCertificate(node(presented), presented.orElseThrow());
-                byte[] assignments =
-                        watch(node(presented), in.int64(), in.byteArray(), in.int64(), !in.isAtEnd() && in.bool());
+                byte[] assignments = watch(node(presented), Poll.read(in));
                 // Check the key again, because a CA rotation may have started during the long poll. A removed node
                 // still receives its final, empty update.
                 authorizer.requireOwnKey(presented);
                 yield assignments;
             }
-            case FIND -> find(in.string());
+            case FIND -> find(in.string(), in.isAtEnd() ? 0 : in.int64());
             case LIST_ATTACHABLE ->
                 new ByteWriter()
                         .list(components.store.read(RpcHandler::attachableNetworks), ByteWriter::string)
@@ -175,20 +176,34 @@ final class RpcHandler implements RpcServer.Handler {
     // ------------------------------------------------------------------ RPC methods
 
     /**
-     * Serves a node's long poll for its assignments.
+     * A node's long poll for its assignments. Nodes of version 0.2.0 send only the first three fields.
      *
      * @param since the Raft log index of the node's current assignments. If this manager has not applied that index
      *     yet, the node must try another manager.
+     * @param known the digest of those assignments, which counts only if there is no version
+     * @param version their {@linkplain VersionedUpdate version}
      */
-    private byte[] watch(String node, long since, byte[] known, long incarnation, boolean wantsAllocations)
-            throws IOException {
+    @SuppressWarnings("ArrayRecordComponent") // Polls are never compared.
+    private record Poll(long since, byte[] known, long incarnation, boolean wantsAllocations, OptionalLong version) {
+        static Poll read(ByteReader in) {
+            return new Poll(
+                    in.int64(),
+                    in.byteArray(),
+                    in.int64(),
+                    !in.isAtEnd() && in.bool(),
+                    in.isAtEnd() ? OptionalLong.empty() : OptionalLong.of(in.int64()));
+        }
+    }
+
+    private byte[] watch(String node, Poll poll) throws IOException {
+        long since = poll.since();
         if (since > 0
                 && components.store.read(state -> components.consensus.applied() >= since
                         && state.node(node).isEmpty())) {
             // The managers were restored from a backup taken before this node joined.
             throw new RejectedException("node " + node + " is no part of this swarm");
         }
-        if (components.store.read(_ -> components.clones.isClone(node, incarnation))) {
+        if (components.store.read(_ -> components.clones.isClone(node, poll.incarnation()))) {
             throw new RejectedException("node " + node
                     + " is running twice, and this process is the clone: it uses a copy of the node's state. Stop it,"
                     + " remove its state directory, and join again");
@@ -196,28 +211,42 @@ final class RpcHandler implements RpcServer.Handler {
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
         }
-        CompletableFuture<Assignments> assignments = components.store.read(state -> components.consensus.applied()
-                        < since
-                ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager's replica is out of date"))
-                : components.watches.next(state, node, known, wantsAllocations));
-        byte[] now = new byte[0];
+        Watches watches = components.watches;
+        if (poll.version().isEmpty()) {
+            Optional<Assignments> now =
+                    await(since, state -> watches.next(state, node, poll.known(), poll.wantsAllocations()));
+            return response(node, now.map(each -> each.toBytes(poll.known()))).toBytes();
+        }
+        long version = poll.version().getAsLong();
+        Optional<VersionedUpdate> update = await(since, state -> watches.nextUpdate(state, node, version));
+        return response(node, update.map(VersionedUpdate::toBytes))
+                .int64(update.map(VersionedUpdate::version).orElse(version))
+                .toBytes();
+    }
+
+    /** Starts a long poll and waits for its result. Returns empty if nothing changes in time. */
+    private <T> Optional<T> await(long since, Function<ClusterState, CompletableFuture<T>> start) throws IOException {
+        CompletableFuture<T> result = components.store.read(state -> components.consensus.applied() < since
+                ? CompletableFuture.<T>failedFuture(new IOException("this manager's replica is out of date"))
+                : start.apply(state));
         try {
-            now = assignments
-                    .get(LONG_POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .toBytes(known);
+            return Optional.of(result.get(LONG_POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
-            assignments.cancel(false); // Nothing has changed.
+            result.cancel(false);
+            return Optional.empty();
         } catch (ExecutionException | CancellationException e) {
             throw new IOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
+    }
+
+    private ByteWriter response(String node, Optional<byte[]> update) throws IOException {
         return new ByteWriter()
-                .byteArray(now)
+                .byteArray(update.orElse(EMPTY))
                 .bytes(components.book.toBytes())
-                .list(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray)
-                .toBytes();
+                .list(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray);
     }
 
     /**
@@ -227,9 +256,7 @@ final class RpcHandler implements RpcServer.Handler {
      *     not know about the task that uses the secret.
      */
     private byte[] secret(String node, long since, String name) throws IOException {
-        if (components.store.read(_ -> components.consensus.applied() < since)) {
-            throw new IOException("this manager's replica is out of date");
-        }
+        requireApplied(since);
         return new ByteWriter()
                 .byteArray(components.secrets.decryptForNode(node, name))
                 .toBytes();
@@ -243,7 +270,15 @@ final class RpcHandler implements RpcServer.Handler {
                 .toList();
     }
 
-    private byte[] find(String network) throws IOException {
+    /** Makes the caller try another manager if this one has not applied a log entry that the caller has seen. */
+    private void requireApplied(long index) throws IOException {
+        if (components.store.read(_ -> components.consensus.applied() < index)) {
+            throw new IOException("this manager's replica is out of date");
+        }
+    }
+
+    private byte[] find(String network, long since) throws IOException {
+        requireApplied(since);
         Optional<NetworkEntry> found = components.store.read(state -> state.network(network));
         if (found.isEmpty()) {
             throw new RejectedException(

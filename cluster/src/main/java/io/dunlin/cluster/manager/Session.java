@@ -45,7 +45,7 @@ final class Session implements Closeable {
         this.commitTimeout = commitTimeout;
         this.requests = new RequestSequence(node, host.clock());
         this.rpc = new RpcClient(tls, host.nanoClock(), connector);
-        this.selector = new ManagerSelector(managers, rpc::ping, host);
+        this.selector = new ManagerSelector(node, managers, rpc::ping, host);
     }
 
     /**

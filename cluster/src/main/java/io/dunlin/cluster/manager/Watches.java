@@ -30,29 +30,57 @@ final class Watches {
     /** The number of long-poll requests received from each node, keyed by node ID. */
     private final Map<String, Long> pollCounts = new HashMap<>();
 
-    /**
-     * Cached node views, keyed by node ID. A view is cached when a long poll completes only because another node's
-     * allocations changed. The polling nodes poll again immediately, and recomputing all of their views would take
-     * O(nodes × endpoints) time.
-     */
-    private final Map<String, NodeView> unchangedViews = new HashMap<>();
+    /** The views that no change has affected since they were computed, keyed by node ID. */
+    private final Map<String, NodeView> views = new HashMap<>();
+
+    /** The latest update for each node that polls with a version, keyed by node ID. */
+    private final Map<String, Sent> sent = new HashMap<>();
 
     private final AllocationCache cache = new AllocationCache();
+    private final UpdatePacer pacer;
+    private long lastVersion;
 
-    private record Watch(
-            NodeView known,
-            boolean wantsAllocations,
-            Optional<List<NetworkAllocations>> allocations,
-            Roster roster,
-            CompletableFuture<Assignments> response) {}
+    private record Watch(Assignments known, boolean wantsAllocations, CompletableFuture<Assignments> response) {}
+
+    private record Sent(long version, Assignments assignments) {}
 
     /**
      * Creates an instance with no pending long-poll requests.
      *
      * @param assignments builds a node's assignments from its view
+     * @param versionSeed a random number, which keeps this instance's versions apart from those of any other
      */
-    Watches(Function<NodeView, Assignments> assignments) {
+    Watches(Function<NodeView, Assignments> assignments, UpdatePacer pacer, long versionSeed) {
         this.assignments = assignments;
+        this.pacer = pacer;
+        this.lastVersion = versionSeed >>> 2;
+    }
+
+    /**
+     * Like {@link #next}, for a node that reports the version of its assignments. The update is a delta if that version
+     * is the last one that this manager has sent to the node.
+     */
+    CompletableFuture<VersionedUpdate> nextUpdate(ClusterState state, String node, long version) {
+        if (!beginPoll(state, node)) {
+            return unknown(node);
+        }
+        Optional<Assignments> base = Optional.ofNullable(sent.get(node))
+                .filter(last -> last.version() == version)
+                .map(Sent::assignments);
+        var response = new CompletableFuture<Assignments>();
+        if (base.isEmpty()) {
+            response.complete(current(state, node, true));
+        } else {
+            var watch = new Watch(base.get(), true, response);
+            if (pacer.isRoundPending() || !completeIfChanged(state, node, watch)) {
+                waiting.put(node, watch);
+            }
+        }
+        // Only the manager's thread completes the response, so this also runs there.
+        return response.thenApply(now -> {
+            sent.put(node, new Sent(++lastVersion, now));
+            return new VersionedUpdate(lastVersion, base, now);
+        });
     }
 
     /**
@@ -64,24 +92,57 @@ final class Watches {
      * @param wantsAllocations whether the node's version supports address allocations
      */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
-        pollCounts.merge(node, 1L, Long::sum);
-        if (state.node(node).isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
+        if (!beginPoll(state, node)) {
+            return unknown(node);
         }
-        NodeView unchanged = unchangedViews.remove(node);
-        NodeView current = unchanged != null ? unchanged : Views.of(state, node);
-        Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, current) : Optional.empty();
-        Roster roster = cache.roster(state);
-        if (!Arrays.equals(known, Assignments.digest(current, allocations, Optional.of(roster)))) {
-            return CompletableFuture.completedFuture(
-                    assignments.apply(current).with(allocations).with(roster));
+        Assignments current = current(state, node, wantsAllocations);
+        if (!Arrays.equals(known, current.digest())) {
+            return CompletableFuture.completedFuture(current);
         }
-        var watch = new Watch(current, wantsAllocations, allocations, roster, new CompletableFuture<>());
-        Watch before = waiting.put(node, watch);
-        if (before != null) {
-            before.response().cancel(false); // The node is polling again because its connection broke.
-        }
+        var watch = new Watch(current, wantsAllocations, new CompletableFuture<>());
+        waiting.put(node, watch);
         return watch.response();
+    }
+
+    /** Counts a poll and cancels the node's previous one. Returns false if the node is unknown. */
+    private boolean beginPoll(ClusterState state, String node) {
+        pollCounts.merge(node, 1L, Long::sum);
+        Watch before = waiting.remove(node);
+        if (before != null) {
+            before.response().cancel(false); // The poll has timed out, or its connection broke.
+            views.remove(node);
+        }
+        return state.node(node).isPresent();
+    }
+
+    private static <T> CompletableFuture<T> unknown(String node) {
+        return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
+    }
+
+    private NodeView view(ClusterState state, String node) {
+        return views.computeIfAbsent(node, _ -> Views.of(state, node));
+    }
+
+    private Assignments current(ClusterState state, String node, boolean wantsAllocations) {
+        NodeView view = view(state, node);
+        return assignments
+                .apply(view)
+                .with(wantsAllocations ? cache.of(state, view) : Optional.empty())
+                .with(cache.roster(state));
+    }
+
+    private boolean completeIfChanged(ClusterState state, String node, Watch watch) {
+        Assignments known = watch.known();
+        NodeView view = view(state, node);
+        Optional<List<NetworkAllocations>> allocations =
+                watch.wantsAllocations() ? cache.of(state, view) : Optional.empty();
+        if (view.equals(known.view())
+                && allocations.equals(known.allocations())
+                && allocations.map(_ -> cache.roster(state)).equals(known.roster())) {
+            return false;
+        }
+        watch.response().complete(current(state, node, watch.wantsAllocations()));
+        return true;
     }
 
     /** Like the four-argument overload, but omits address allocations, which version 0.2.0 nodes cannot decode. */
@@ -121,40 +182,26 @@ final class Watches {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
             if (watch != null) {
-                watch.response()
-                        .complete(assignments
-                                .apply(watch.known())
-                                .with(watch.allocations())
-                                .with(watch.roster()));
+                watch.response().complete(watch.known());
             }
         }
     }
 
     /**
-     * Completes the pending long-poll requests for nodes whose assignments have changed. The predicate matches the
-     * nodes that the state change may affect.
+     * Completes the pending long-poll requests for nodes whose assignments have changed, now or in the next
+     * {@linkplain UpdatePacer round}. The predicate matches the nodes that the state change may affect.
      */
     void changed(ClusterState state, Predicate<String> affected) {
-        unchangedViews.keySet().removeIf(affected);
-        waiting.entrySet().removeIf(each -> {
-            Watch watch = each.getValue();
-            if (watch.response().isDone()) {
-                return true; // The poll was cancelled or has timed out.
-            }
-            boolean isAffected = affected.test(each.getKey());
-            NodeView current = isAffected ? Views.of(state, each.getKey()) : watch.known();
-            Optional<List<NetworkAllocations>> allocations =
-                    watch.wantsAllocations() ? cache.of(state, current) : Optional.empty();
-            Roster roster = cache.roster(state);
-            boolean hasRoster = allocations.isEmpty() || roster.equals(watch.roster());
-            if (current.equals(watch.known()) && allocations.equals(watch.allocations()) && hasRoster) {
-                return false;
-            }
-            if (!isAffected) {
-                unchangedViews.put(each.getKey(), current);
-            }
-            return watch.response()
-                    .complete(assignments.apply(current).with(allocations).with(roster));
-        });
+        views.keySet().removeIf(affected);
+        pacer.changed(state, () -> runRound(state));
+    }
+
+    private void runRound(ClusterState state) {
+        // A response that is already done has been cancelled, or has timed out.
+        waiting.entrySet()
+                .removeIf(each ->
+                        each.getValue().response().isDone() || completeIfChanged(state, each.getKey(), each.getValue()));
+        views.keySet().removeIf(node -> state.node(node).isEmpty());
+        sent.keySet().removeIf(node -> state.node(node).isEmpty());
     }
 }

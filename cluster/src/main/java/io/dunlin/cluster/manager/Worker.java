@@ -69,8 +69,9 @@ public final class Worker implements Closeable {
     private volatile String renewalError = "";
     private final QueryResponder queries =
             new QueryResponder(Thread.ofVirtual().name("dunlin-query")::start, this::sendReply);
-    // The encoded assignments that were last delivered to the listener. Confined to the polling thread.
-    private byte[] delivered = new byte[0];
+    // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
+    private Optional<Assignments> delivered = Optional.empty();
+    private long version = VersionedUpdate.NO_VERSION;
 
     /**
      * The configuration of a worker.
@@ -190,7 +191,7 @@ public final class Worker implements Closeable {
                 // Skip the test request if the certificate is due for renewal: an expired certificate would be
                 // rejected, and it is about to be renewed.
                 if (!credentials.current().isRenewalDue(setup.host().clock().instant())) {
-                    var _ = link.call(watch(new byte[0]), CONNECT_TIMEOUT);
+                    var _ = link.call(watch(new byte[0], VersionedUpdate.NO_VERSION), CONNECT_TIMEOUT);
                 }
             } catch (RejectedException e) {
                 throw new RejectedException(ManagerContact.explain(e));
@@ -275,7 +276,12 @@ public final class Worker implements Closeable {
      * @throws RejectedException if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
-        byte[] request = new ByteWriter().constant(RpcMethod.FIND).string(name).toBytes();
+        long since = assignments().map(Assignments::index).orElse(0L); // Managers of version 0.2.0 ignore it.
+        byte[] request = new ByteWriter()
+                .constant(RpcMethod.FIND)
+                .string(name)
+                .int64(since)
+                .toBytes();
         return NetworkEntry.read(session.call(request, setup.commitTimeout()));
     }
 
@@ -368,13 +374,14 @@ public final class Worker implements Closeable {
         }
     }
 
-    private byte[] watch(byte[] knownDigest) {
+    private byte[] watch(byte[] knownDigest, long knownVersion) {
         return new ByteWriter()
                 .constant(RpcMethod.WATCH)
                 .int64(assignments.map(Assignments::index).orElse(0L))
                 .byteArray(knownDigest)
                 .int64(incarnation)
-                .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag.
+                .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag and the version.
+                .int64(knownVersion)
                 .toBytes();
     }
 
@@ -385,38 +392,53 @@ public final class Worker implements Closeable {
      *     assignments
      */
     private void poll(boolean mayWait) throws IOException {
-        byte[] known = assignments.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
-        ByteReader answer = session.callOnce(watch(known), POLL_TIMEOUT);
+        long knownVersion = mayWait ? version : VersionedUpdate.NO_VERSION;
+        // Only a manager of version 0.2.0 needs the digest, and its updates have no version.
+        byte[] known = assignments
+                .filter(_ -> mayWait && knownVersion == VersionedUpdate.NO_VERSION)
+                .map(Assignments::digest)
+                .orElse(new byte[0]);
+        ByteReader answer = session.callOnce(watch(known, knownVersion), POLL_TIMEOUT);
         byte[] update = answer.byteArray();
         addresses.merge(answer);
         if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
             answer.list(ByteReader::byteArray).forEach(queries::accept);
         }
+        boolean isVersioned = !answer.isAtEnd();
+        version = VersionedUpdate.NO_VERSION; // If the update cannot be adopted, the next one must be complete.
         if (update.length > 0) {
-            adopt(Assignments.read(update, assignments));
+            adopt(isVersioned ? VersionedUpdate.apply(update, assignments) : Assignments.read(update, assignments));
         }
+        version = isVersioned ? answer.int64() : VersionedUpdate.NO_VERSION;
     }
 
     private void adopt(Assignments now) throws IOException {
-        byte[] bytes = now.toBytes();
-        if (!Arrays.equals(bytes, delivered)) {
-            if (view().filter(before ->
-                            Collections.disjoint(before.managers(), now.view().managers()))
-                    .isPresent()) {
-                // The swarm may have been restored from a backup that predates this node's upgrade.
-                files.writeEventually(LEVEL, new byte[0]);
-            }
-            files.writeEventually(ASSIGNMENTS, bytes);
-            files.discardIfOutdated(
-                    ASSIGNMENTS,
-                    outdated -> readAssignments(outdated)
-                            .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
-                            .isPresent());
+        if (delivered.filter(now::isSameAs).isEmpty()) {
+            store(now);
             assignments = Optional.of(now);
             credentials.trust(now.view().roots());
             setup.listener().accept(now);
-            delivered = bytes;
+            delivered = assignments;
         }
+    }
+
+    private void store(Assignments now) {
+        if (assignments.filter(now::mayBeStoredLater).isPresent()) {
+            files.writeLater(ASSIGNMENTS, now::toBytes);
+            return;
+        }
+        if (view().filter(before ->
+                        Collections.disjoint(before.managers(), now.view().managers()))
+                .isPresent()) {
+            // The swarm may have been restored from a backup that predates this node's upgrade.
+            files.writeEventually(LEVEL, new byte[0]);
+        }
+        files.writeEventually(ASSIGNMENTS, now.toBytes());
+        files.discardIfOutdated(
+                ASSIGNMENTS,
+                outdated -> readAssignments(outdated)
+                        .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
+                        .isPresent());
     }
 
     /** Sets the handler for the managers' queries; see {@link ClusterMember#setQueryHandler}. */

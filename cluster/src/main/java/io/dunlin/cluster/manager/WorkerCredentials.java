@@ -22,6 +22,9 @@ final class WorkerCredentials {
     private volatile Credentials own;
     private volatile SSLContext tls;
 
+    /** The PEM texts from which the roots in {@link #own} were parsed, or an empty list. Guarded by this. */
+    private List<String> trustedPems = List.of();
+
     private WorkerCredentials(WorkerFiles files, Host host, Credentials own) throws IOException {
         this.files = files;
         this.host = host;
@@ -120,15 +123,20 @@ final class WorkerCredentials {
 
     /** Replaces the trusted root CAs. During a CA rotation, the list includes both the old and the new root CA. */
     synchronized void trust(List<String> roots) throws IOException {
+        if (roots.equals(trustedPems)) {
+            return;
+        }
         Credentials next = own.trust(roots);
         if (!next.roots().equals(own.roots())) {
             adopt(next);
         }
+        trustedPems = roots;
     }
 
     private void adopt(Credentials next) throws IOException {
         SSLContext context = tls(next, host);
         files.writeEventually(FILE, pem(next));
+        trustedPems = List.of();
         own = next;
         tls = context;
     }

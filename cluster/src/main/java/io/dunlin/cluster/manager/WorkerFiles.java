@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerFiles implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration WRITE_DELAY = Duration.ofSeconds(10);
 
     private final Path directory;
 
@@ -32,7 +34,9 @@ final class WorkerFiles implements Closeable {
     // Guarded by this.
     private final Map<String, byte[]> stored = new HashMap<>();
     private final Map<String, byte[]> pending = new LinkedHashMap<>();
+    private final Map<String, Supplier<byte[]>> deferred = new HashMap<>();
     private @Nullable Thread retrier;
+    private @Nullable Thread delayer;
     private boolean isClosed;
 
     private volatile String problem = "";
@@ -88,9 +92,35 @@ final class WorkerFiles implements Closeable {
 
     /** Replaces a file, retrying in the background if the write fails. */
     synchronized void writeEventually(String name, byte[] content) {
+        deferred.remove(name);
         pending.put(name, content);
         if (retrier == null && !isClosed && !flush()) {
             retrier = Thread.ofVirtual().name("dunlin-node-files").start(this::retry);
+        }
+    }
+
+    /**
+     * Replaces a file within {@link #WRITE_DELAY}, or when this object is closed. Only the latest content is encoded
+     * and written. Until then, {@link #read} returns the earlier content.
+     */
+    synchronized void writeLater(String name, Supplier<byte[]> content) {
+        deferred.put(name, content);
+        if (delayer == null && !isClosed) {
+            delayer = Thread.ofVirtual().name("dunlin-node-files").start(() -> {
+                try {
+                    host.pause(WRITE_DELAY);
+                    writeDeferred();
+                } catch (InterruptedIOException _) {
+                    // The node is closing, which writes the files.
+                }
+            });
+        }
+    }
+
+    private synchronized void writeDeferred() {
+        delayer = null;
+        if (!isClosed) {
+            Map.copyOf(deferred).forEach((name, content) -> writeEventually(name, content.get()));
         }
     }
 
@@ -147,6 +177,10 @@ final class WorkerFiles implements Closeable {
 
     @Override
     public synchronized void close() throws IOException {
+        if (delayer != null) {
+            delayer.interrupt();
+        }
+        writeDeferred();
         isClosed = true;
         if (retrier != null) {
             retrier.interrupt();

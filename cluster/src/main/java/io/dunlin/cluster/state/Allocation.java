@@ -32,6 +32,11 @@ record Allocation(Requester requester, List<Address> addresses) {
      * @param node the node's ID
      */
     record EndpointKey(String node, String endpoint) implements Comparable<EndpointKey> {
+        /** Returns the lowest key that is greater than all keys of a node. */
+        static EndpointKey after(String node) {
+            return new EndpointKey(node + Character.MIN_VALUE, "");
+        }
+
         @Override
         public int compareTo(EndpointKey other) {
             int byNode = node.compareTo(other.node);

@@ -19,6 +19,7 @@ import io.dunlin.ipam.Subnet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The network table of the cluster state, including the addresses allocated in each network. Not thread-safe. */
 final class Networks {
@@ -183,9 +183,12 @@ final class Networks {
 
     /** Returns the IDs of the nodes that have endpoints in a network. */
     Set<String> nodesIn(String network) {
-        return allocations.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
-                .map(EndpointKey::node)
-                .collect(Collectors.toUnmodifiableSet());
+        var nodes = new HashSet<String>();
+        SortedMap<EndpointKey, Allocation> all = allocations.getOrDefault(network, Collections.emptySortedMap());
+        for (var rest = all; !rest.isEmpty(); rest = all.tailMap(EndpointKey.after(rest.firstKey().node()))) {
+            nodes.add(rest.firstKey().node());
+        }
+        return Collections.unmodifiableSet(nodes);
     }
 
     List<ClusterState.Attached> attached(String network) {
@@ -199,8 +202,8 @@ final class Networks {
 
     /** Returns a node's endpoints in a network, ordered by name. */
     List<NodeView.Endpoint> endpoints(String network, String node) {
-        return allocations.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
-                .filter(each -> each.getKey().node().equals(node))
+        return allocations.getOrDefault(network, Collections.emptySortedMap())
+                .subMap(new EndpointKey(node, ""), EndpointKey.after(node)).entrySet().stream()
                 .map(each -> new NodeView.Endpoint(
                         network, each.getKey().endpoint(), each.getValue().addresses()))
                 .toList();

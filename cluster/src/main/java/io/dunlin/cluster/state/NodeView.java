@@ -56,6 +56,26 @@ public record NodeView(
         finishedTasks = List.copyOf(finishedTasks);
     }
 
+    /** Returns a copy with other services. */
+    public NodeView services(List<ServiceEntry> others) {
+        return new NodeView(
+                swarm,
+                name,
+                dataPathPort,
+                raftId,
+                managers,
+                roots,
+                removals,
+                removed,
+                keysDueMillis,
+                networks,
+                endpoints,
+                others,
+                tasks,
+                isExtended,
+                finishedTasks);
+    }
+
     /** Returns the networks of one of this node's tasks, in the order of its specification; empty if its service has been removed. */
     public List<NetworkEntry> networksOf(Task task) {
         return services.stream()

@@ -6,11 +6,14 @@ import io.dunlin.cluster.state.Command.PlanTasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The live and the ended tasks in the cluster state, and the task capacity that each node has reported. Not thread-safe. */
 final class Tasks {
@@ -18,6 +21,10 @@ final class Tasks {
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final SortedMap<String, TaskEntry> byId = new TreeMap<>();
+
+    /** The IDs of each node's tasks, keyed by node ID. */
+    private final Map<String, SortedSet<String>> idsByNode = new HashMap<>();
+
     private final SortedMap<String, NodeCapacity> capacities = new TreeMap<>();
     private final TaskHistory history = new TaskHistory();
     private int plans;
@@ -57,11 +64,16 @@ final class Tasks {
     }
 
     void put(TaskEntry task) {
+        remove(task.id());
         byId.put(task.id(), task);
+        idsByNode.computeIfAbsent(task.node(), _ -> new TreeSet<>()).add(task.id());
     }
 
     void remove(String id) {
-        byId.remove(id);
+        TaskEntry removed = byId.remove(id);
+        if (removed != null) {
+            idsByNode.computeIfPresent(removed.node(), (_, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+        }
     }
 
     /** Returns a task as it is after a report, or empty if the node has no such task. Changes nothing. */
@@ -85,7 +97,7 @@ final class Tasks {
     }
 
     List<TaskEntry> on(String node) {
-        return byId.values().stream().filter(task -> task.node().equals(node)).toList();
+        return idsByNode.getOrDefault(node, Collections.emptySortedSet()).stream().map(id -> find(id).orElseThrow()).toList();
     }
 
     void write(ByteWriter out) {
@@ -97,7 +109,7 @@ final class Tasks {
     static Tasks read(ByteReader in) {
         var tasks = new Tasks();
         tasks.plans = in.int32();
-        in.list(TaskEntry::read).forEach(task -> tasks.byId.put(task.id(), task));
+        in.list(TaskEntry::read).forEach(tasks::put);
         in.list(each -> tasks.capacities.put(each.string(), NodeCapacity.read(each)) == null);
         return tasks;
     }

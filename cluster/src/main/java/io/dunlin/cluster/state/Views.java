@@ -31,6 +31,7 @@ import io.dunlin.cluster.state.Command.UpdateNode;
 import io.dunlin.cluster.state.Command.UpdateSecret;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.ServiceEntry.Attachment;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class Views {
                         state.networks().stream()
                                 .filter(network -> published.contains(network.id())
                                         || ofTasks.contains(network.id())
-                                        || state.nodesIn(network.id()).contains(node))
+                                        || !state.endpoints(network.id(), node).isEmpty())
                                 .filter(network -> retired.stream().noneMatch(network::hasNameOf)),
                         retired.stream())
                 .toList();
@@ -88,12 +89,7 @@ public final class Views {
                 networks.stream()
                         .flatMap(network -> state.endpoints(network.id(), node).stream())
                         .toList(),
-                state.services().stream()
-                        .map(service -> state.serviceTable().derived(service).forNodes())
-                        .flatMap(service -> isExtended
-                                ? restricted(service, visible).stream()
-                                : perNetwork(state, service, visible, tasks))
-                        .toList(),
+                services(state, visible, tasks, isExtended),
                 supports(state, node, ClusterState.TASKS_LEVEL)
                         ? Optional.of(tasks.stream()
                                 .map(task -> NodeView.Task.of(task, isExtended))
@@ -104,6 +100,20 @@ public final class Views {
                         .filter(task -> isExtended && task.node().equals(node))
                         .map(TaskEntry::id)
                         .toList());
+    }
+
+    private static List<ServiceEntry> services(
+            ClusterState state, Set<String> visible, List<TaskEntry> tasks, boolean isExtended) {
+        var services = new ArrayList<ServiceEntry>();
+        for (ServiceEntry stored : state.services()) {
+            ServiceEntry service = state.serviceTable().derived(stored).forNodes();
+            if (isExtended) {
+                restricted(service, visible).ifPresent(services::add);
+            } else {
+                perNetwork(state, service, visible, tasks).forEach(services::add);
+            }
+        }
+        return services;
     }
 
     /** Returns the removed networks that a node still has tasks in. */
@@ -162,7 +172,7 @@ public final class Views {
 
     /** Returns whether a service is published on the ingress routing mesh, so that every node needs its network. */
     private static boolean isPublished(ServiceEntry service) {
-        return service.ports().stream().anyMatch(port -> !port.isHostMode());
+        return !service.ports().isEmpty() && service.ports().stream().anyMatch(port -> !port.isHostMode());
     }
 
     /**
@@ -309,6 +319,7 @@ public final class Views {
         Set<String> nodes = new HashSet<>();
         networks.forEach(network -> nodes.addAll(state.nodesIn(network)));
         state.tasks().stream()
+                .filter(task -> !nodes.contains(task.node()))
                 .filter(task -> state.service(task.service())
                         .filter(service -> networks.stream().anyMatch(service::isIn))
                         .isPresent())

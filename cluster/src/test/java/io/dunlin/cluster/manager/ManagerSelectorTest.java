@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ class ManagerSelectorTest {
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final ManagerSelector selector = new ManagerSelector(
+            "node",
             () -> new ManagerSelector.Addresses(
                     List.of(at("m1"), at("m2"), at("m3")), List.of(at("entry")), List.of(at("former"))),
             this::respond,
@@ -64,13 +66,29 @@ class ManagerSelectorTest {
     }
 
     @Test
-    void callsSpreadOverTheManagersOnceTheyHaveAnsweredAPing() {
+    void callsLeaveTheEntryPointOnceTheManagersHaveAnsweredAPing() {
         selector.onResponse(at("entry"));
-        Set<String> used = ConcurrentHashMap.newKeySet();
-        Await.await(() -> used.add(call()) && used.containsAll(List.of("m1", "m2", "m3")));
-        for (int i = 0; i < 20; i++) {
-            assertThat(call()).startsWith("m");
+        Await.await(() -> call().startsWith("m"));
+    }
+
+    @Test
+    void eachNodeStaysWithOneManagerAndTheNodesSpreadOverAll() throws IOException {
+        var managers = List.of(at("m1"), at("m2"), at("m3"));
+        var used = new HashSet<String>();
+        for (int node = 0; node < 20; node++) {
+            var own = new ManagerSelector(
+                    "node" + node,
+                    () -> new ManagerSelector.Addresses(managers, List.of(), List.of()),
+                    this::respond,
+                    Host.of(Clock.systemUTC(), new SecureRandom()));
+            managers.forEach(own::onResponse);
+            String first = own.call(this::respond);
+            for (int i = 0; i < 5; i++) {
+                assertThat(own.call(this::respond)).isEqualTo(first);
+            }
+            used.add(first);
         }
+        assertThat(used).hasSize(3);
     }
 
     @Test

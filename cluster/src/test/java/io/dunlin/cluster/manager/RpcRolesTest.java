@@ -161,6 +161,20 @@ class RpcRolesTest {
     }
 
     @Test
+    void aManagerThatIsBehindItsCallerDoesNotDenyThatANetworkExists() throws Exception {
+        byte[] request = new ByteWriter()
+                .constant(RpcMethod.FIND)
+                .string("new")
+                .int64(Long.MAX_VALUE)
+                .toBytes();
+        try (Link link = connect(Optional.of(join(Role.WORKER, "worker").credentials()))) {
+            assertThatThrownBy(() -> link.call(request, TIMEOUT))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(RejectedException.class);
+        }
+    }
+
+    @Test
     void everyRpcServesOnlyTheRolesInItsRow() throws Exception {
         commit(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
         Member demoted = join(Role.MANAGER, "demoted");

@@ -75,6 +75,14 @@ public interface AddressAuthority {
      */
     default void expect(String network, String endpoint) {}
 
+    /**
+     * Returns whether every node gets a service from this authority, and the cluster is too large for each node to
+     * announce it through gossip as well. Does not block.
+     */
+    default boolean distributesService(String network, String service) {
+        return false;
+    }
+
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 

@@ -8,6 +8,7 @@ import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * (docs/adr/0039).
  * <ol>
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
- *   <li>{@link #update} rechecks all rows when the allocations change, and adds or removes those whose result differs.
+ *   <li>{@link #update} rechecks the rows whose allocations have changed, and adds or removes those whose result differs.
  *       The order in which an announcement and its allocation arrive therefore does not matter.
  *   <li>{@link #report} reports, once, each row that is still rejected after {@link #GRACE_PERIOD}.
  * </ol>
@@ -38,7 +39,7 @@ final class AllocationFilter {
     static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final String self;
-    private final Map<RowId, Entry> rows = new HashMap<>();
+    private final Map<Source, Map<String, Entry>> rows = new HashMap<>();
 
     /**
      * The rejected announcements that have not been reported yet, each mapped to the time of its first rejection in
@@ -48,9 +49,12 @@ final class AllocationFilter {
 
     private Allocations allocations;
 
-    private record RowId(String table, String owner, String key) {
+    /** The rows of one node in one table. */
+    private record Source(String table, String owner) {}
+
+    private record RowId(Source source, String key) {
         static RowId of(Row row) {
-            return new RowId(row.table(), row.owner(), row.key());
+            return new RowId(new Source(row.table(), row.owner()), row.key());
         }
     }
 
@@ -60,8 +64,18 @@ final class AllocationFilter {
      * @param admitted the row to pass to the node, with any unauthorized service memberships removed, or null if the
      *     whole row is rejected
      * @param rejection the reason why all or part of the row is rejected, or an empty string
+     * @param service the service that the row defines, or null if it defines none
      */
-    private record Verdict(@Nullable Row admitted, String rejection) {}
+    private record Verdict(
+            @Nullable Row admitted,
+            String rejection,
+            @Nullable ServiceName service) {
+        Verdict(@Nullable Row admitted, String rejection) {
+            this(admitted, rejection, null);
+        }
+    }
+
+    private record ServiceName(Vni vni, String name) {}
 
     /**
      * A gossip table row and the result of its most recent check.
@@ -88,10 +102,10 @@ final class AllocationFilter {
                 case Update.Changed(RowChange change) ->
                     put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
                 case Update.OwnerExpired(String table, String owner) -> {
-                    rows.values()
-                            .removeIf(entry -> entry.isHeld()
-                                    && entry.row().owner().equals(owner)
-                                    && entry.row().table().equals(table));
+                    rows.computeIfPresent(new Source(table, owner), (_, entries) -> {
+                        entries.values().removeIf(Entry::isHeld);
+                        return entries.isEmpty() ? null : entries;
+                    });
                     passed.add(update);
                 }
             }
@@ -100,14 +114,15 @@ final class AllocationFilter {
     }
 
     /**
-     * Replaces the managers' allocations and rechecks all announcements. Returns updates that add the newly accepted
+     * Replaces the managers' allocations and rechecks the affected announcements. Returns updates that add the newly accepted
      * announcements and remove the newly rejected ones.
      */
     List<Update> update(Allocations latest, long nowNanos) {
+        List<Entry> affected = affectedBy(latest);
         allocations = latest;
         var changes = new ArrayList<Update>();
         var additions = new ArrayList<Update>();
-        for (Entry entry : List.copyOf(rows.values())) {
+        for (Entry entry : affected) {
             Verdict verdict = check(entry.row());
             if (!verdict.equals(entry.verdict())) {
                 put(
@@ -121,6 +136,23 @@ final class AllocationFilter {
         return changes;
     }
 
+    private List<Entry> affectedBy(Allocations latest) {
+        var affected = new ArrayList<Entry>();
+        rows.forEach((source, entries) -> {
+            if (source.table().equals(ServiceRecord.TABLE)) {
+                for (Entry entry : entries.values()) {
+                    ServiceName service = entry.verdict().service();
+                    if (service != null && !latest.agreesOnService(allocations, service.vni(), service.name())) {
+                        affected.add(entry);
+                    }
+                }
+            } else if (!latest.agreesOnEndpoints(allocations, source.owner())) {
+                affected.addAll(entries.values());
+            }
+        });
+        return affected;
+    }
+
     /**
      * Reports each announcement that is still rejected after the grace period, by passing the announcing node and the
      * reason to {@code onRejected}. Each rejection is reported only once.
@@ -129,7 +161,8 @@ final class AllocationFilter {
         unreported.entrySet().removeIf(each -> {
             boolean isOverdue = nowNanos - each.getValue() >= GRACE_PERIOD.toNanos();
             if (isOverdue) {
-                Entry entry = Objects.requireNonNull(rows.get(each.getKey()));
+                RowId id = each.getKey();
+                Entry entry = Objects.requireNonNull(rowsOf(id).get(id.key()));
                 onRejected.accept(entry.row().owner(), entry.verdict().rejection());
             }
             return isOverdue;
@@ -141,6 +174,10 @@ final class AllocationFilter {
         return !unreported.isEmpty();
     }
 
+    private Map<String, Entry> rowsOf(RowId id) {
+        return rows.computeIfAbsent(id.source(), _ -> new HashMap<>());
+    }
+
     private boolean isChecked(Row row) {
         return !row.owner().equals(self)
                 && (row.table().equals(EndpointRecord.TABLE) || row.table().equals(ServiceRecord.TABLE));
@@ -148,7 +185,7 @@ final class AllocationFilter {
 
     private void put(Entry entry, long nowNanos, List<Update> changes) {
         RowId id = RowId.of(entry.row());
-        Entry before = rows.put(id, entry);
+        Entry before = rowsOf(id).put(id.key(), entry);
         Verdict verdict = entry.verdict();
         if (verdict.rejection().isEmpty() || entry.isHeld()) {
             unreported.remove(id);
@@ -170,9 +207,12 @@ final class AllocationFilter {
 
     private void remove(RowId id, Cause cause) {
         unreported.remove(id);
-        Entry before = rows.remove(id);
+        Map<String, Entry> entries = rowsOf(id);
+        Entry before = entries.remove(id.key());
         if (before != null && cause == Cause.OWNER_FAILED) {
-            rows.put(id, new Entry(before.row(), before.verdict(), true));
+            entries.put(id.key(), new Entry(before.row(), before.verdict(), true));
+        } else if (entries.isEmpty()) {
+            rows.remove(id.source());
         }
     }
 
@@ -188,9 +228,10 @@ final class AllocationFilter {
     }
 
     private Verdict check(Row row, ServiceRecord service) {
+        var name = new ServiceName(service.vni(), service.spec().name());
         return allocations.mayDefine(row.owner(), service.vni(), service.spec())
-                ? new Verdict(row, "")
-                : new Verdict(null, "its service \"" + row.key() + "\" conflicts with the managers' allocations");
+                ? new Verdict(row, "", name)
+                : new Verdict(null, "its service \"" + row.key() + "\" conflicts with the managers' allocations", name);
     }
 
     private Verdict check(Row row, EndpointRecord endpoint) {

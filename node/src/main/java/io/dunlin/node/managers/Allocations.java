@@ -17,4 +17,17 @@ public interface Allocations {
 
     /** Returns whether the given node may announce this definition of a service. */
     boolean mayDefine(String node, Vni network, ServiceSpec service);
+
+    /**
+     * Returns true only if {@link #mayUse} and {@link #mayServe} give the same answers for a node as they do in an earlier
+     * snapshot, so that its endpoints need not be checked again.
+     */
+    default boolean agreesOnEndpoints(Allocations earlier, String node) {
+        return false;
+    }
+
+    /** Returns true only if {@link #mayDefine} gives the same answers for a service as it does in an earlier snapshot. */
+    default boolean agreesOnService(Allocations earlier, Vni network, String service) {
+        return false;
+    }
 }

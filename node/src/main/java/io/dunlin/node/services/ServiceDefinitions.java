@@ -43,6 +43,7 @@ public final class ServiceDefinitions {
     private final Map<Row, Announcement> rows = new HashMap<>();
     private final Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
     private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
+    private final Set<NameInNetwork> contested = new HashSet<>();
 
     /**
      * Adds, replaces or removes the service announcement that a node has made under the given gossip table key.
@@ -67,7 +68,22 @@ public final class ServiceDefinitions {
                             .add(announcement));
             touch(announcement.name(), touched);
         }
+        touched.forEach(this::updateContested);
         return touched;
+    }
+
+    private void updateContested(NameInNetwork name) {
+        TreeSet<Announcement> all = byName.get(name);
+        if (all != null && !all.first().record().equals(all.last().record())) {
+            contested.add(name);
+        } else {
+            contested.remove(name);
+        }
+    }
+
+    /** Returns a copy of the names that have definitions of different ages or creators. */
+    public List<NameInNetwork> contestedNames() {
+        return List.copyOf(contested);
     }
 
     /**
@@ -102,11 +118,12 @@ public final class ServiceDefinitions {
      */
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);
-        for (Announcement announcement : byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST))) {
-            for (Vip vip : vipsOf(announcement)) {
-                byVip.getOrDefault(vip, new TreeSet<>(Announcement.OLDEST_FIRST))
-                        .forEach(other -> touched.add(other.name()));
-            }
+        var vips = new HashSet<Vip>();
+        byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST))
+                .forEach(announcement -> vips.addAll(vipsOf(announcement)));
+        for (Vip vip : vips) {
+            byVip.getOrDefault(vip, new TreeSet<>(Announcement.OLDEST_FIRST))
+                    .forEach(other -> touched.add(other.name()));
         }
     }
 

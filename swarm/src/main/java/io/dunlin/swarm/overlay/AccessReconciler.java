@@ -42,6 +42,7 @@ final class AccessReconciler {
 
     // Guarded by this.
     private final Map<OverlayNetwork, AccessView.Network> applied = new HashMap<>();
+    private final Map<OverlayNetwork, AccessView> appliedViews = new HashMap<>();
     private @Nullable AccessView latest;
 
     AccessReconciler(ClusterMember membership, OverlayNode node, Consumer<String> log) {
@@ -95,6 +96,7 @@ final class AccessReconciler {
         var failed = new HashMap<String, String>();
         List<OverlayNetwork> open = node.networks();
         applied.keySet().retainAll(open);
+        appliedViews.keySet().retainAll(open);
         for (OverlayNetwork network : open) {
             try {
                 apply(network);
@@ -124,7 +126,11 @@ final class AccessReconciler {
 
     private void apply(OverlayNetwork network) {
         int vni = Objects.requireNonNull(network.spec().vni()).value();
-        Optional<AccessView.Network> assigned = view().flatMap(view -> view.network(vni));
+        Optional<AccessView> current = view();
+        if (current.isPresent() && current.get().equals(appliedViews.get(network))) {
+            return;
+        }
+        Optional<AccessView.Network> assigned = current.flatMap(view -> view.network(vni));
         if (assigned.isEmpty() && !network.endpoints().isEmpty()) {
             return; // The network or this node has been removed by force. What still runs here keeps its rules.
         }
@@ -141,6 +147,7 @@ final class AccessReconciler {
                         network.services().expect(endpoint, service.isEmpty() ? List.of() : List.of(service)));
         forEachChange(before.labels(), after.labels(), Map.of(), network.services()::setLabels);
         applied.put(network, after);
+        current.ifPresent(view -> appliedViews.put(network, view));
     }
 
     /** Passes each new or changed entry to an action, and each removed key with the value {@code none}. */

@@ -75,9 +75,11 @@ final class AccessView {
         return view.tasks().orElse(List.of());
     }
 
-    @SuppressWarnings("ReferenceEquality") // Views are immutable, and comparing them costs as much as reading one.
+    /** Returns whether another view has the same networks, services and tasks, and thus the same access settings. */
     boolean isOf(NodeView other) {
-        return view == other;
+        return view.networks().equals(other.networks())
+                && view.services().equals(other.services())
+                && view.tasks().equals(other.tasks());
     }
 
     /** Returns the settings of the network with the given VNI, or empty if it is not in the view. */

@@ -3,6 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -275,6 +276,16 @@ final class ManagedAddresses implements AddressAuthority {
                     + " must get its virtual IP from the swarm: run \"overlay-node service create\" on a manager");
         }
         return wanted;
+    }
+
+    @Override
+    public boolean distributesService(String network, String service) {
+        NetworkEntry entry = open.get(network);
+        return entry != null
+                && membership.assignments().stream()
+                        .filter(latest -> latest.roster().filter(Roster::isLarge).isPresent())
+                        .flatMap(latest -> latest.view().services().stream())
+                        .anyMatch(each -> each.name().equals(service) && each.isIn(entry.id()));
     }
 
     @Override

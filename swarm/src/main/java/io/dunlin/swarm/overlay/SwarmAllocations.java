@@ -5,6 +5,7 @@ import io.dunlin.cluster.manager.NetworkAllocations;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.ipam.Address;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Allocations;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the gossip announcements of other nodes against the latest address and service allocations received from
@@ -26,74 +28,117 @@ import java.util.stream.Collectors;
 final class SwarmAllocations implements Allocations {
     private final Map<Integer, Network> byVni = new HashMap<>();
 
-    /** One network's allocations, indexed for lookup. Service names are in lower case. */
-    private static final class Network {
-        final boolean isAttachable;
-        final Map<IpAddress, String> owners = new HashMap<>();
-        final Set<IpAddress> vips = new HashSet<>();
+    /** One node's allocations in a network. Service names are in lower case. */
+    private record Node(NetworkAllocations.Entry source, Set<Address> addresses, Set<String> services) {
+        static Node of(NetworkAllocations.Entry entry) {
+            return new Node(
+                    entry,
+                    Set.copyOf(entry.addresses()),
+                    entry.services().stream().map(SwarmAllocations::lowerCase).collect(Collectors.toUnmodifiableSet()));
+        }
+    }
 
-        /**
-         * Maps each node to the names of the services that have tasks on that node. Every node with an address in the
-         * network has an entry.
-         */
-        final Map<String, Set<String>> servicesByNode = new HashMap<>();
-
-        /** The services by name. A value is empty if this version cannot read the service's settings. */
-        final Map<String, Optional<ServiceSpec>> services = new HashMap<>();
-
-        Network(NetworkEntry network, NetworkAllocations allocations) {
-            isAttachable = network.isAttachable();
-            for (NetworkAllocations.Entry entry : allocations.entries()) {
-                entry.addresses().forEach(address -> owners.put(IpamAddresses.ip(address), entry.node()));
-                servicesByNode.put(
-                        entry.node(),
-                        entry.services().stream()
-                                .map(SwarmAllocations::lowerCase)
-                                .collect(Collectors.toSet()));
+    /**
+     * The services of one network.
+     *
+     * @param specs the services by lower-case name. A value is empty if this version cannot read the service's settings
+     */
+    private record Services(List<ServiceEntry> source, Map<String, Optional<ServiceSpec>> specs, Set<IpAddress> vips) {
+        static Services of(NodeView view, String network, ServiceSpecCache cache) {
+            cache.trim(view);
+            var services = new Services(view.services(), new HashMap<>(), new HashSet<>());
+            for (ServiceEntry service : view.services()) {
+                service.attachment(network).ifPresent(attachment -> services.add(service, attachment, cache));
             }
+            return services;
         }
 
-        void add(ServiceEntry service, ServiceEntry.Attachment attachment, ServiceSpecCache specs) {
+        private void add(ServiceEntry service, ServiceEntry.Attachment attachment, ServiceSpecCache cache) {
             attachment.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
             try {
-                services.put(lowerCase(service.name()), Optional.of(specs.get(service, attachment)));
+                specs.put(lowerCase(service.name()), Optional.of(cache.get(service, attachment)));
             } catch (IllegalStateException _) {
-                services.put(lowerCase(service.name()), Optional.empty()); // SwarmServices reports the error.
+                specs.put(lowerCase(service.name()), Optional.empty()); // SwarmServices reports the error.
             }
         }
     }
+
+    /** @param nodes the allocations of each node that has an address in the network, by the node's name */
+    private record Network(NetworkEntry entry, Map<String, Node> nodes, Services services) {
+        boolean isAllocated(IpAddress address) {
+            Address wanted = IpamAddresses.address(address);
+            return nodes.values().stream().anyMatch(node -> node.addresses.contains(wanted));
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Unchanged parts are shared with the earlier snapshot.
+        boolean agreesOnEndpoints(@Nullable Network earlier, String node) {
+            return earlier != null
+                    && entry.isAttachable() == earlier.entry.isAttachable()
+                    && nodes.get(node) == earlier.nodes.get(node)
+                    && (entry.isAttachable() || services == earlier.services);
+        }
+    }
+
+    /** No allocations, as before the first assignments. All announcements are allowed. */
+    static final SwarmAllocations NONE = new SwarmAllocations();
 
     private SwarmAllocations() {}
 
-    static Allocations of(Optional<Assignments> assignments, ServiceSpecCache specs) {
+    /** Returns the allocations in other assignments. They share the unchanged parts of this snapshot. */
+    SwarmAllocations update(Optional<Assignments> assignments, ServiceSpecCache specs) {
         return assignments
-                .flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all, specs)))
-                .orElseGet(SwarmAllocations::new);
+                .flatMap(latest -> latest.allocations().map(all -> update(latest.view(), all, specs)))
+                .orElse(NONE);
     }
 
-    private static SwarmAllocations of(NodeView view, List<NetworkAllocations> all, ServiceSpecCache specs) {
+    private SwarmAllocations update(NodeView view, List<NetworkAllocations> all, ServiceSpecCache specs) {
         Map<String, NetworkEntry> networks =
                 view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
-        var indexed = new SwarmAllocations();
-        var byId = new HashMap<String, Network>();
+        var updated = new SwarmAllocations();
         for (NetworkAllocations allocations : all) {
             NetworkEntry entry = networks.get(allocations.network());
             if (entry != null) {
-                var network = new Network(entry, allocations);
-                indexed.byVni.put(entry.vni(), network);
-                byId.put(entry.id(), network);
+                Optional<Network> before = Optional.ofNullable(byVni.get(entry.vni()))
+                        .filter(network -> network.entry.id().equals(entry.id()));
+                Services services = before.map(Network::services)
+                        .filter(known -> known.source.equals(view.services()))
+                        .orElseGet(() -> Services.of(view, entry.id(), specs));
+                Map<String, Node> nodes = index(allocations, before.map(Network::nodes).orElse(Map.of()));
+                updated.byVni.put(entry.vni(), new Network(entry, nodes, services));
             }
         }
-        specs.trim(view);
-        for (ServiceEntry service : view.services()) {
-            for (ServiceEntry.Attachment attachment : service.attachments()) {
-                Network network = byId.get(attachment.network());
-                if (network != null) {
-                    network.add(service, attachment, specs);
-                }
-            }
+        return updated;
+    }
+
+    private static Map<String, Node> index(NetworkAllocations allocations, Map<String, Node> before) {
+        var nodes = new HashMap<String, Node>();
+        for (NetworkAllocations.Entry entry : allocations.entries()) {
+            Node known = before.get(entry.node());
+            nodes.put(entry.node(), known != null && known.source.equals(entry) ? known : Node.of(entry));
         }
-        return indexed;
+        return nodes;
+    }
+
+    @Override
+    public boolean agreesOnEndpoints(Allocations earlier, String node) {
+        return earlier instanceof SwarmAllocations that
+                && byVni.size() == that.byVni.size()
+                && byVni.entrySet().stream()
+                        .allMatch(each -> each.getValue().agreesOnEndpoints(that.byVni.get(each.getKey()), node));
+    }
+
+    @Override
+    public boolean agreesOnService(Allocations earlier, Vni vni, String service) {
+        if (!(earlier instanceof SwarmAllocations that)) {
+            return false;
+        }
+        Network now = byVni.get(vni.value());
+        Network before = that.byVni.get(vni.value());
+        if (now == null || before == null) {
+            return now == null && before == null;
+        }
+        Optional<ServiceSpec> managed = now.services.specs.get(lowerCase(service));
+        return managed != null && managed.equals(before.services.specs.get(lowerCase(service)));
     }
 
     private static String lowerCase(String name) {
@@ -103,7 +148,11 @@ final class SwarmAllocations implements Allocations {
     @Override
     public boolean mayUse(String node, Vni vni, IpAddress address) {
         Network network = byVni.get(vni.value());
-        return network == null || node.equals(network.owners.get(address));
+        if (network == null) {
+            return true;
+        }
+        Node allocated = network.nodes.get(node);
+        return allocated != null && allocated.addresses.contains(IpamAddresses.address(address));
     }
 
     /**
@@ -113,10 +162,11 @@ final class SwarmAllocations implements Allocations {
     @Override
     public boolean mayServe(String node, Vni vni, String service) {
         Network network = byVni.get(vni.value());
-        return network == null
-                || network.isAttachable
-                || !network.services.containsKey(lowerCase(service))
-                || network.servicesByNode.getOrDefault(node, Set.of()).contains(lowerCase(service));
+        if (network == null || network.entry.isAttachable() || !network.services.specs.containsKey(lowerCase(service))) {
+            return true;
+        }
+        Node allocated = network.nodes.get(node);
+        return allocated != null && allocated.services.contains(lowerCase(service));
     }
 
     /**
@@ -130,12 +180,12 @@ final class SwarmAllocations implements Allocations {
         if (network == null) {
             return true;
         }
-        Optional<ServiceSpec> managed = network.services.get(lowerCase(service.name()));
+        Optional<ServiceSpec> managed = network.services.specs.get(lowerCase(service.name()));
         if (managed != null) {
             return managed.filter(service::equals).isPresent();
         }
-        return network.servicesByNode.containsKey(node)
+        return network.nodes.containsKey(node)
                 && service.vips().stream()
-                        .noneMatch(vip -> network.vips.contains(vip) || network.owners.containsKey(vip));
+                        .noneMatch(vip -> network.services.vips.contains(vip) || network.isAllocated(vip));
     }
 }

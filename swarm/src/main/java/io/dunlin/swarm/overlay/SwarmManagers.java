@@ -45,6 +45,7 @@ public final class SwarmManagers implements Managers {
     private final ClusterMember membership;
     private final Host host;
     private final ServiceSpecCache specs = new ServiceSpecCache();
+    private final AtomicReference<SwarmAllocations> allocations = new AtomicReference<>(SwarmAllocations.NONE);
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable AccessReconciler access;
     private volatile @Nullable LeaderRounds keyRounds;
@@ -87,7 +88,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Allocations allocations() {
-        return SwarmAllocations.of(membership.assignments(), specs);
+        return allocations.updateAndGet(before -> before.update(membership.assignments(), specs));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies a listener whenever a swarm service changes in one of this node's networks. The listener runs on a dedicated
@@ -38,6 +39,9 @@ public final class SwarmServices implements AutoCloseable {
     private final Consumer<Assignments> listener = this::onAssignments;
     private final ServiceSpecCache specs = new ServiceSpecCache();
     private final Thread thread;
+
+    /** The view whose services are in effect, or null if the latest attempt failed. Confined to the thread. */
+    private @Nullable NodeView applied;
 
     /**
      * Starts delivering updates.
@@ -74,12 +78,18 @@ public final class SwarmServices implements AutoCloseable {
     }
 
     private void apply(Assignments assignments) {
+        NodeView view = assignments.view();
+        if (view.equals(applied)) {
+            return;
+        }
+        applied = null;
         try {
             var skipped = new HashMap<String, String>();
-            Map<String, List<OfferedService>> services = services(assignments.view(), skipped);
+            Map<String, List<OfferedService>> services = services(view, skipped);
             unreadable.replace(skipped);
             offer.accept(services);
             failures.clear(APPLY_FAILED);
+            applied = view;
         } catch (RuntimeException | VirtualMachineError e) {
             if (!Thread.currentThread().isInterrupted()) {
                 failures.raise(APPLY_FAILED, e);

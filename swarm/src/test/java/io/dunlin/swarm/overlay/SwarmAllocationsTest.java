@@ -37,6 +37,7 @@ class SwarmAllocationsTest {
     private MemoryClusterMember worker;
     private IpAddress workersAddress;
     private ServiceSpec web;
+    private SwarmAllocations latest = SwarmAllocations.NONE;
 
     private MemoryClusterMember join(String name, Role role) throws IOException {
         return managers.join(name, new InetSocketAddress("198.18.0.1", 2377), role);
@@ -47,7 +48,8 @@ class SwarmAllocationsTest {
     }
 
     private Allocations allocations() {
-        return SwarmAllocations.of(observer.assignments(), new ServiceSpecCache());
+        latest = latest.update(observer.assignments(), new ServiceSpecCache());
+        return latest;
     }
 
     @BeforeEach
@@ -72,6 +74,24 @@ class SwarmAllocationsTest {
                 .getFirst());
         web = ServiceSettings.spec(
                 observer.assignments().orElseThrow().view().services().getFirst());
+    }
+
+    @Test
+    void onlyWhatHasChangedNeedsAnotherCheck() throws IOException {
+        Allocations first = allocations();
+        assertThat(first.agreesOnEndpoints(SwarmAllocations.NONE, "worker")).isFalse();
+        assertThat(first.agreesOnService(SwarmAllocations.NONE, VNI, "web")).isFalse();
+
+        apply(new Command.Detach("n", worker.node(), "ingress-worker"));
+        Allocations second = allocations();
+        assertThat(second.agreesOnEndpoints(first, "worker")).isFalse();
+        assertThat(second.agreesOnEndpoints(first, "observer")).isTrue();
+        assertThat(second.agreesOnService(first, VNI, "web")).isTrue();
+        assertThat(second.agreesOnService(first, VNI, "unmanaged")).isFalse();
+
+        apply(new Command.RemoveService("s"));
+        assertThat(allocations().agreesOnService(second, VNI, "web")).isFalse();
+        assertThat(allocations().agreesOnEndpoints(second, "observer")).isFalse();
     }
 
     @Test

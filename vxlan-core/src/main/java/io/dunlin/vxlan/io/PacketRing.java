@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded, lock-free, single-producer single-consumer queue that copies packets into its own memory. The producer
@@ -31,9 +32,17 @@ final class PacketRing implements AutoCloseable {
         }
     }
 
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment memory;
     private final int bytes;
+
+    /**
+     * The memory, which the producer allocates for the first packet, because most endpoints use sockets and never need
+     * it. The release store of {@code tail} publishes it to the consumer.
+     */
+    private MemorySegment memory = MemorySegment.NULL;
+
+    // Guarded by this.
+    private @Nullable Arena arena;
+    private boolean isClosed;
 
     @SuppressWarnings("unused") // accessed through HEAD: total bytes consumed
     private long head;
@@ -42,7 +51,7 @@ final class PacketRing implements AutoCloseable {
     private long tail;
 
     /**
-     * Allocates an empty ring buffer.
+     * Creates an empty ring buffer.
      *
      * @param bytes the capacity in bytes: a power of two, at least twice the maximum packet size
      */
@@ -52,7 +61,19 @@ final class PacketRing implements AutoCloseable {
                     + " bytes: must be a power of two and hold two maximum-size packets");
         }
         this.bytes = bytes;
-        this.memory = arena.allocate(bytes, 64);
+    }
+
+    private synchronized void allocate() {
+        if (isClosed) {
+            throw new IllegalStateException("the queue is closed");
+        }
+        arena = Arena.ofShared();
+        memory = arena.allocate(bytes, 64);
+    }
+
+    /** Returns the size of the allocated memory. Producer only. */
+    long allocatedBytes() {
+        return memory.byteSize();
     }
 
     /** Copies a packet into the ring, or returns false if there is not enough space. Producer only. */
@@ -68,6 +89,9 @@ final class PacketRing implements AutoCloseable {
         int length = headLength + bodyLength;
         if (length < 0 || length > MAX_PACKET) {
             throw new IllegalArgumentException("packet of " + length + " bytes: expected at most " + MAX_PACKET);
+        }
+        if (allocatedBytes() == 0) {
+            allocate();
         }
         long at = (long) TAIL.get(this); // a plain read is enough, because only the producer writes the tail
         int slot = (int) (at & bytes - 1);
@@ -126,9 +150,10 @@ final class PacketRing implements AutoCloseable {
 
     /** Frees the memory. A thread that still uses the ring gets an IllegalStateException. */
     @Override
-    public void close() {
-        if (arena.scope().isAlive()) {
+    public synchronized void close() {
+        if (arena != null && !isClosed) {
             arena.close();
         }
+        isClosed = true;
     }
 }

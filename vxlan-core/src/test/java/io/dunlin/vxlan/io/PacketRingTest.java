@@ -54,6 +54,20 @@ class PacketRingTest {
         }
     }
 
+    @Test
+    void theFirstPacketAllocatesTheMemoryUnlessTheRingIsClosed() {
+        MemorySegment packet = MemorySegment.ofArray(new byte[1]);
+        try (var ring = new PacketRing(BYTES)) {
+            assertThat(ring.nextLength()).isEqualTo(-1);
+            assertThat(ring.allocatedBytes()).isZero();
+            assertThat(ring.offer(packet, 0, 1)).isTrue();
+            assertThat(ring.allocatedBytes()).isEqualTo(BYTES);
+        }
+        var unused = new PacketRing(BYTES);
+        unused.close();
+        assertThatThrownBy(() -> unused.offer(packet, 0, 1)).isInstanceOf(IllegalStateException.class);
+    }
+
     @Provide
     Arbitrary<List<Integer>> operations() {
         return Arbitraries.frequencyOf(

@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
+import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.overlay.FailureLog;
@@ -48,6 +49,12 @@ final class LostNodes implements AutoCloseable {
      */
     private static final int FAILURES_BEFORE_REPORT = 25;
 
+    /**
+     * How long a node of a large swarm must have missed all probes, in nanoseconds. A burst of changes can keep many
+     * nodes and their managers busy for seconds, and rescheduling their tasks would prolong it.
+     */
+    private static final long LARGE_SWARM_GRACE_NANOS = Duration.ofSeconds(15).toNanos();
+
     private static final String PROBING = "cannot determine which nodes are down";
 
     private final ClusterMember member;
@@ -64,7 +71,8 @@ final class LostNodes implements AutoCloseable {
 
     private int failures; // confined to the detector's thread
 
-    private record Probe(long timeNanos, int misses) {}
+    /** @param silentSince when the node last answered a probe, or when its first probe ended */
+    private record Probe(long timeNanos, int misses, long silentSince) {}
 
     /**
      * Creates the detector, which does nothing until {@link #start} is called.
@@ -154,7 +162,8 @@ final class LostNodes implements AutoCloseable {
 
     private void probe(ClusterStore manager) throws IOException {
         Set<String> alive = gossipMembers.get();
-        Set<String> down = manager.read(state -> List.copyOf(state.nodes())).stream()
+        List<NodeEntry> nodes = manager.read(state -> List.copyOf(state.nodes()));
+        Set<String> down = nodes.stream()
                 .filter(each -> !each.id().equals(member.node()) && !alive.contains(each.name()))
                 .map(NodeEntry::id)
                 .collect(Collectors.toSet());
@@ -168,8 +177,15 @@ final class LostNodes implements AutoCloseable {
         int weight = manager.unreachableManagers().isEmpty() ? FULL_PROBE_WEIGHT : 1;
         long after = host.nanoClock().getAsLong();
         for (String id : due) {
-            Probe before = probes.getOrDefault(id, new Probe(after, 0));
-            probes.put(id, new Probe(after, found.contains(id) ? 0 : before.misses() + weight));
+            Probe before = probes.getOrDefault(id, new Probe(after, 0, after));
+            boolean isInGrace =
+                    nodes.size() > Roster.LARGE_SWARM && after - before.silentSince() < LARGE_SWARM_GRACE_NANOS;
+            int limit = isInGrace && before.misses() < MAX_MISSES ? MAX_MISSES - 1 : MAX_MISSES;
+            probes.put(
+                    id,
+                    found.contains(id)
+                            ? new Probe(after, 0, after)
+                            : new Probe(after, Math.min(before.misses() + weight, limit), before.silentSince()));
         }
     }
 

@@ -44,6 +44,9 @@ final class TaskTimers {
     /** The nodes that cannot report at the moment. */
     private Set<String> silent = Set.of();
 
+    /** When each node last acknowledged a request, keyed by node ID. Entries expire with the timeout. */
+    private final Map<String, Long> lastProgress = new HashMap<>();
+
     private long generation;
 
     /** The observations of one task. All times are values of the monotonic clock. */
@@ -140,6 +143,9 @@ final class TaskTimers {
                 timer.hasFailed = false;
                 timer.judgedSince = now;
             }
+            if (task.phase() != timer.task.phase() && timer.isUnacknowledged()) {
+                lastProgress.put(task.node(), now);
+            }
             timer.update(task, silent.contains(task.node()), now);
             timer.generation = generation;
             timer.lastSeen = now;
@@ -171,11 +177,16 @@ final class TaskTimers {
         silent = nodes;
     }
 
-    /** Returns the IDs of the nodes that have not acknowledged a task assignment or a stop request in time. */
+    /**
+     * Returns the IDs of the nodes that have not acknowledged a task assignment or a stop request in time. A node that is
+     * still acknowledging other requests is only busy, and moving its tasks would add to the load.
+     */
     Set<String> unresponsiveNodes() {
         long now = nanoClock.getAsLong();
+        lastProgress.values().removeIf(time -> now - time > ACK_TIMEOUT_NANOS);
         return timers.values().stream()
                 .filter(timer -> timer.generation == generation
+                        && !lastProgress.containsKey(timer.task.node())
                         && timer.isUnacknowledged()
                         && now - timer.requestSince > ACK_TIMEOUT_NANOS)
                 .map(timer -> timer.task.node())

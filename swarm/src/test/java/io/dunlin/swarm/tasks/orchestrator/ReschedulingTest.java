@@ -3,11 +3,13 @@ package io.dunlin.swarm.tasks.orchestrator;
 import static io.dunlin.swarm.tasks.orchestrator.ScriptedAgents.CAPACITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Replicas;
@@ -62,6 +64,36 @@ class ReschedulingTest {
         agents.fails = (_, _) -> agents.ended() == 0;
         agents.run(10);
         assertThat(agents.wanted()).singleElement().matches(task -> task.isRunning() && task.attempts() == 3);
+    }
+
+    @Test
+    void aBusyNodeKeepsItsTasksWhileItAcknowledgesAnyOfThem() {
+        swarm.createService(V1, Replicas.of(6).constraint("node.hostname==x"));
+        agents.round();
+        swarm.updateService(V1, Replicas.of(6));
+        for (TaskEntry task : agents.wanted().subList(0, 3)) {
+            swarm.time.advance(Duration.ofSeconds(20));
+            agents.report(task, TaskPhase.STARTING, task.details());
+            agents.round();
+        }
+        assertThat(agents.nodesInUse()).hasSize(6).containsOnly("x");
+        swarm.time.advance(Duration.ofSeconds(31));
+        agents.round();
+        assertThat(agents.nodesInUse()).containsAnyOf("y", "z");
+    }
+
+    @Test
+    void aLargeSwarmWaitsFifteenSecondsForASilentNode() {
+        for (int i = 0; i < Roster.LARGE_SWARM; i++) {
+            agents.nodes.put("idle" + i, swarm.join("idle" + i, Role.WORKER));
+            agents.setUp("idle" + i, true);
+        }
+        create(V1, Replicas.of(3));
+        agents.setUp("x", false);
+        agents.run(14);
+        assertThat(agents.nodesInUse()).containsExactly("x", "y", "z");
+        agents.run(3);
+        assertThat(agents.nodesInUse()).hasSize(3).doesNotContain("x");
     }
 
     @Test
