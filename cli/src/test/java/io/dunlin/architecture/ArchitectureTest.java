@@ -69,6 +69,7 @@ class ArchitectureTest {
                     "workers",
                     Set.of(
                             "capture",
+                            "host",
                             "identity",
                             "multicast",
                             "names",

@@ -99,8 +99,8 @@ final class NetworkEgress {
     }
 
     private NetworkGateway open() throws IOException {
-        NetworkGateway opened =
-                node.gateway().open(network.spec().name(), network.mtu(), node.hostSockets(), node.bufferBudget());
+        NetworkGateway opened = node.gateway()
+                .open(network.spec().name(), network.mtu(), node.hostLoops().hostSockets(), node.bufferBudget());
         try {
             node.devices()
                     .serve(

@@ -1,9 +1,12 @@
 package io.dunlin.node;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.mesh.HostPort;
 import io.dunlin.node.mesh.IngressEndpoint;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,16 +52,14 @@ public final class NetworkPorts {
         if (address != null && !isHostAddress(address)) {
             return new ForeignPort(this, service, port, address);
         }
-        HostSockets sockets = node.hostSockets();
-        Endpoint from = acquireIngress();
-        var opened = new ServedPort(
-                service,
-                node.name(),
-                sockets,
-                new IngressEndpoint(from.socketHost(), network.spec().subnets()),
-                port,
-                () -> ingressError(from),
-                this::releaseIngress);
+        ServedPort opened;
+        if (port.protocol() == IpProtocol.TCP) {
+            EventLoop loop = node.hostLoops().forTcpPorts(EndpointRecord.ingressName(node.name()));
+            opened = create(service, port, loop, from -> HostPort.tcp(loop, from, port));
+        } else {
+            HostSockets sockets = node.hostLoops().hostSockets();
+            opened = create(service, port, sockets, from -> HostPort.datagram(sockets, from, port));
+        }
         open.add(opened);
         try {
             opened.open();
@@ -80,6 +82,21 @@ public final class NetworkPorts {
             opened.close();
             throw e;
         }
+    }
+
+    private ServedPort create(
+            String service, PublishedPort port, EventLoop loop, Function<IngressEndpoint, HostPort> newHostPort)
+            throws IOException {
+        Endpoint from = acquireIngress();
+        var endpoint = new IngressEndpoint(from.socketHost(), network.spec().subnets());
+        return new ServedPort(
+                service,
+                node.name(),
+                loop,
+                () -> newHostPort.apply(endpoint),
+                port,
+                () -> ingressError(from),
+                this::releaseIngress);
     }
 
     private boolean isHostAddress(IpAddress address) {

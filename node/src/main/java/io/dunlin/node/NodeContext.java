@@ -6,7 +6,6 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.capture.Captures;
 import io.dunlin.node.gateway.NodeGateway;
-import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.identity.Identities;
 import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.ExternalClients;
@@ -23,6 +22,7 @@ import io.dunlin.node.services.KnownServices;
 import io.dunlin.node.services.PolicyStore;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.node.workers.Devices;
+import io.dunlin.node.workers.HostLoops;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -72,6 +72,7 @@ final class NodeContext {
     private final PathProber prober;
     private final DataPaths dataPaths;
     private final Devices devices;
+    private final HostLoops hostLoops;
 
     private final ExternalClients clients;
     private final IsolatedEndpoints isolated;
@@ -99,7 +100,6 @@ final class NodeContext {
     // Guarded by the lock.
     private final List<Consumer<ForwardingTable.Edit>> pendingRouteEdits = new ArrayList<>();
     private int changeDepth;
-    private @Nullable HostSockets hostSockets;
 
     /**
      * Starts the data path and the components that it depends on. Each started component is registered with
@@ -173,7 +173,8 @@ final class NodeContext {
         this.devices = new Devices(
                 platform, dataPaths.all(), config.offloads(), new Captures(dataPaths.all(), nanoClock, wallClock));
         this.gateway = new NodeGateway(gatewayRules, this::isFreePortInUse, platform::ping, nanoClock, entropy);
-        shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
+        this.hostLoops = new HostLoops(config.name(), dataPaths, nanoClock, errors);
+        shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, hostLoops::close);
     }
 
     /** An operation that modifies the node's state while holding the node's lock. */
@@ -409,27 +410,9 @@ final class NodeContext {
         return gateway;
     }
 
-    /**
-     * Returns the event loop for the host sockets that carry egress and published-port traffic. The first call starts
-     * its thread.
-     */
-    HostSockets hostSockets() throws IOException {
-        synchronized (lock) {
-            if (hostSockets == null) {
-                hostSockets = HostSockets.start(config.name(), dataPaths::callInNamespace, nanoClock, errors);
-            }
-            return hostSockets;
-        }
-    }
-
-    private void closeHostSockets() {
-        HostSockets started;
-        synchronized (lock) {
-            started = hostSockets;
-        }
-        if (started != null) {
-            started.close();
-        }
+    /** Returns the event loops for the host sockets that carry egress and published-port traffic. */
+    HostLoops hostLoops() {
+        return hostLoops;
     }
 
     /** Returns an identifier of the node's network namespace, or an empty string on platforms without namespaces. */

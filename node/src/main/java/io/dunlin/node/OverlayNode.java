@@ -210,13 +210,14 @@ public final class OverlayNode implements AutoCloseable {
 
     /**
      * Warms up the code that serves {@linkplain NetworkPorts published ports}, as {@link #warmUp} does for the data
-     * path. This takes about two seconds of CPU time.
+     * path. This takes about two seconds of CPU time, during which the node keeps forwarding packets.
      *
      * @return whether the warm-up ran to completion
      */
     public boolean warmUpPorts() throws IOException {
-        return context.dataPaths().callInNamespace(() -> {
-            try (var warmUp = new MeshWarmUp(context.nanoClock(), context.entropy(), context.errors())) {
+        return context.dataPaths().callOnNewThread("dunlin-port-warm-up", () -> {
+            try (var loop = context.hostLoops().startForWarmUp();
+                    var warmUp = new MeshWarmUp(loop, context.nanoClock(), context.entropy())) {
                 return warmUp.run(this::isBusy);
             }
         });

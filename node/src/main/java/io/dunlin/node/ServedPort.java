@@ -3,9 +3,8 @@ package io.dunlin.node;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.mesh.HostPort;
-import io.dunlin.node.mesh.IngressEndpoint;
 import io.dunlin.node.mesh.SctpTargets;
 import io.dunlin.node.mesh.Target;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -36,8 +35,8 @@ final class ServedPort implements OpenPort {
 
     private final String service;
     private final String node;
-    private final HostSockets sockets;
-    private final IngressEndpoint ingress;
+    private final EventLoop loop;
+    private final Supplier<HostPort> newHostPort;
     private final PublishedPort port;
     private final Supplier<Optional<String>> ingressError;
     private final CloseAction onClose;
@@ -52,21 +51,22 @@ final class ServedPort implements OpenPort {
     /**
      * Creates a port that is not yet open.
      *
+     * @param newHostPort creates a host port that runs on {@code loop}
      * @param ingressError supplies the reason why clients cannot be forwarded, or empty if they can
      * @param onClose runs when the port is closed
      */
     ServedPort(
             String service,
             String node,
-            HostSockets sockets,
-            IngressEndpoint ingress,
+            EventLoop loop,
+            Supplier<HostPort> newHostPort,
             PublishedPort port,
             Supplier<Optional<String>> ingressError,
             CloseAction onClose) {
         this.service = service;
         this.node = node;
-        this.sockets = sockets;
-        this.ingress = ingress;
+        this.loop = loop;
+        this.newHostPort = newHostPort;
         this.port = port;
         this.ingressError = ingressError;
         this.onClose = onClose;
@@ -86,7 +86,7 @@ final class ServedPort implements OpenPort {
     void open() throws IOException {
         if (!port.isOnHost() || port.published() != 0) {
             HostPort only = portOf(ALL);
-            sockets.call(() -> {
+            loop.call(() -> {
                 only.open();
                 return true;
             });
@@ -94,7 +94,7 @@ final class ServedPort implements OpenPort {
     }
 
     private synchronized HostPort portOf(String backend) {
-        return ports.computeIfAbsent(backend, _ -> HostPort.of(sockets, ingress, port));
+        return ports.computeIfAbsent(backend, _ -> newHostPort.get());
     }
 
     /** Stores the handle of the service watcher, which is unregistered when the port is closed. */
@@ -159,7 +159,7 @@ final class ServedPort implements OpenPort {
         }
         for (String backend : removed) {
             HostPort last = Objects.requireNonNull(ports.remove(backend));
-            sockets.execute(last::end);
+            loop.execute(last::end);
         }
     }
 
@@ -215,7 +215,7 @@ final class ServedPort implements OpenPort {
             if (watched != null) {
                 watched.close();
             }
-            sockets.call(() -> {
+            loop.call(() -> {
                 for (HostPort each : all) {
                     each.close();
                 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -19,8 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests clients of a published port that stop reading, with real nodes and kernel sockets.
@@ -49,8 +51,9 @@ class StalledClientsTest {
         }
     }
 
-    private OverlayNode start(String name, String address) throws IOException {
+    private OverlayNode start(String name, String address, SocketKind kind) throws IOException {
         return loopback.start(loopback.config(name, address)
+                .socket(kind)
                 .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of())))
                 .gossip(loopback.gossip(name)));
     }
@@ -101,11 +104,12 @@ class StalledClientsTest {
         }
     }
 
-    @Test
-    void stalledClientsHoldLittleOthersAreServedAndAFullNodeRefuses() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"PORTABLE", "AUTO"})
+    void stalledClientsHoldLittleOthersAreServedAndAFullNodeRefuses(SocketKind kind) throws Exception {
         new Random(1).nextBytes(block);
-        try (var one = start("n1", ENTRY);
-                var two = start("n2", "127.0.97.2")) {
+        try (var one = start("n1", ENTRY, kind);
+                var two = start("n2", "127.0.97.2", kind)) {
             OverlayNetwork network = one.network(NETWORK);
             Endpoint web = two.network(NETWORK)
                     .attach(EndpointSpec.named("web.1")

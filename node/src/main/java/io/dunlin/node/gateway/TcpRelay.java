@@ -1,5 +1,6 @@
 package io.dunlin.node.gateway;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * then accepts the workload's connection in the user-space stack. Data, half-closes, resets and backpressure are
  * propagated in both directions. Confined to the {@link HostSockets} thread.
  */
-final class TcpRelay implements HostSockets.Handler {
+final class TcpRelay implements EventLoop.Handler {
     /**
      * The heap usage of a relay that is still connecting, in bytes, including its socket channel and connection
      * request. Once the external host accepts the connection, the memory is charged to the TCP connection instead.

@@ -1,5 +1,6 @@
 package io.dunlin.node.gateway;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpPacket;
@@ -20,7 +21,7 @@ import jdk.net.ExtendedSocketOptions;
  * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
  * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
  */
-final class UdpFlow implements HostSockets.Handler {
+final class UdpFlow implements EventLoop.Handler {
     // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
     // nf_conntrack_udp_timeout_stream once a reply has been seen.
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();

@@ -21,7 +21,7 @@ final class DescriptorWatch {
     private final HostSockets sockets;
     private final ErrorLog errors;
     private final Poller poller;
-    private final Map<Pollable, HostSockets.Handler> handlers = new LinkedHashMap<>();
+    private final Map<Pollable, EventLoop.Handler> handlers = new LinkedHashMap<>();
 
     /** Pending socket registrations and removals, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
@@ -48,7 +48,7 @@ final class DescriptorWatch {
         return started;
     }
 
-    void add(Pollable socket, HostSockets.Handler handler) {
+    void add(Pollable socket, EventLoop.Handler handler) {
         handlers.put(socket, handler);
         change(() -> poller.add(socket, _ -> dispatch(handler)));
     }
@@ -75,7 +75,7 @@ final class DescriptorWatch {
         poller.raise();
     }
 
-    List<HostSockets.Handler> handlers() {
+    List<EventLoop.Handler> handlers() {
         return List.copyOf(handlers.values());
     }
 
@@ -83,7 +83,7 @@ final class DescriptorWatch {
      * Runs the socket's handler on the event loop and waits for it to finish. Polling is level-triggered, so without
      * the wait the socket would immediately be reported as ready again.
      */
-    private int dispatch(HostSockets.Handler handler) throws IOException {
+    private int dispatch(EventLoop.Handler handler) throws IOException {
         return sockets.call(() -> {
             handler.ready();
             return 1;

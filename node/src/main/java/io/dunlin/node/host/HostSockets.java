@@ -5,6 +5,7 @@ import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.channels.SelectableChannel;
@@ -27,10 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop for the host's sockets. One thread multiplexes all sockets and the tasks that other threads submit. It
- * never blocks on a single connection, so an idle connection costs only its socket and a few fields.
+ * The portable event loop for the host's sockets. Its own thread multiplexes all sockets and the tasks that other
+ * threads submit. It never blocks on a single connection, so an idle connection costs only its socket and a few fields.
  */
-public final class HostSockets implements Runnable, AutoCloseable {
+public final class HostSockets implements EventLoop, Runnable {
     /** The interval between sweeps for idle flows, in nanoseconds. */
     private static final long SWEEP_INTERVAL = Duration.ofSeconds(5).toNanos();
 
@@ -41,9 +42,6 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
     private static final int DATAGRAM_OVERHEAD = 64;
-
-    /** The maximum number of bytes to read or write at once. */
-    private static final int BUFFER_SIZE = 1 << 17;
 
     private final Selector selector;
     private final LongSupplier nanoClock;
@@ -68,18 +66,6 @@ public final class HostSockets implements Runnable, AutoCloseable {
     private long addressesRead;
 
     private record TimerTask(long nanos, Runnable task) {}
-
-    /** The handler of a registered socket. All methods are called on the event loop's thread. */
-    public interface Handler {
-        /** Called when the socket is ready for one of its registered I/O operations. */
-        void ready();
-
-        /** Called periodically, so that the handler can expire idle state. */
-        default void sweep(long nowNanos) {}
-
-        /** Closes the socket immediately. */
-        void end();
-    }
 
     /**
      * Runs code in the node's own network namespace. Threads that the code starts, and their sockets, inherit that
@@ -121,20 +107,18 @@ public final class HostSockets implements Runnable, AutoCloseable {
         });
     }
 
-    /** Returns the log in which socket handlers record failures. */
+    @Override
     public ErrorLog errors() {
         return errors;
     }
 
-    /** Returns whether the event loop is blocked and would have to be woken up. Thread-safe. */
-    public boolean isAsleep() {
+    /** Returns whether the event loop is blocked, because an inline write then avoids waking it. */
+    @Override
+    public boolean prefersInlineWrites() {
         return isAsleep;
     }
 
-    /**
-     * Submits a task to the event loop. Thread-safe. The queue is unbounded, so the caller must limit its pending
-     * tasks.
-     */
+    @Override
     public void execute(Runnable task) {
         tasks.add(task);
         if (!Thread.currentThread().equals(thread) && isWakeupPending.compareAndSet(false, true)) {
@@ -161,7 +145,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
         return true;
     }
 
-    /** Runs a task on the event loop and waits for its result. Must not be called on the event loop's thread. */
+    @Override
     public <T> T call(Callable<T> task) throws IOException {
         var future = new FutureTask<>(task);
         execute(future);
@@ -183,9 +167,14 @@ public final class HostSockets implements Runnable, AutoCloseable {
         }
     }
 
-    /** Schedules a task to run after a delay. Must be called on the event loop's thread. */
+    @Override
     public void schedule(Duration time, Runnable task) {
         timers.add(new TimerTask(now() + time.toNanos(), task));
+    }
+
+    @Override
+    public ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException {
+        return new ChannelListener(this, address, backlog, handler);
     }
 
     /** Registers a channel. Must be called on the event loop's thread. */
@@ -218,7 +207,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
         }
     }
 
-    /** Returns a shared scratch buffer, which is valid only until the current handler or task returns. */
+    @Override
     public byte[] buffer() {
         return buffer;
     }

@@ -1,5 +1,5 @@
 /**
- * The event loop for the node's kernel sockets. These sockets carry published-port traffic and workload egress traffic.
+ * The event loops for the node's kernel sockets. These sockets carry published-port traffic and workload egress traffic.
  *
  * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
  * node, and may change in any version.

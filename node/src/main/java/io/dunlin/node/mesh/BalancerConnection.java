@@ -1,19 +1,19 @@
 package io.dunlin.node.mesh;
 
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.ClientSocket;
+import io.dunlin.node.host.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A connection from a trusted load balancer, in the phase where its PROXY protocol header is being read. The connection
- * is reset if the header is malformed or the read times out. Confined to the {@link HostSockets} thread.
+ * is reset if the header is malformed or the read times out. Confined to the thread of its {@link EventLoop}.
  */
-final class BalancerConnection implements HostSockets.Handler {
+final class BalancerConnection implements EventLoop.Handler {
     /** The maximum heap usage of one instance including its channel, in bytes. */
     static final int MEMORY = ProxyHeader.MAX_LENGTH + 1024;
 
@@ -26,14 +26,14 @@ final class BalancerConnection implements HostSockets.Handler {
          *
          * @param earlyData the bytes that were read after the header
          */
-        void forward(SocketChannel client, ClientAddresses caller, byte[] earlyData);
+        void forward(ClientSocket client, ClientAddresses caller, byte[] earlyData);
     }
 
-    private final HostSockets sockets;
-    private final SocketChannel socket;
+    private final EventLoop loop;
+    private final ClientSocket socket;
     private final ClientAddresses balancer;
     private final Forwarder forwarder;
-    private final Consumer<HostSockets.Handler> onDone;
+    private final Consumer<EventLoop.Handler> onDone;
 
     /**
      * The header decoder. It is cleared once the connection is forwarded or reset, because the timer may keep this
@@ -49,19 +49,19 @@ final class BalancerConnection implements HostSockets.Handler {
      * @param onDone called when the connection is forwarded or reset
      */
     BalancerConnection(
-            HostSockets sockets,
-            SocketChannel socket,
+            EventLoop loop,
+            ClientSocket socket,
             ClientAddresses balancer,
             Forwarder forwarder,
-            Consumer<HostSockets.Handler> onDone)
+            Consumer<EventLoop.Handler> onDone)
             throws IOException {
-        this.sockets = sockets;
+        this.loop = loop;
         this.socket = socket;
         this.balancer = balancer;
         this.forwarder = forwarder;
         this.onDone = onDone;
-        var _ = sockets.register(socket, SelectionKey.OP_READ, this);
-        sockets.schedule(HEADER_TIMEOUT, this::end);
+        socket.watch(SelectionKey.OP_READ, this);
+        loop.schedule(HEADER_TIMEOUT, this::end);
     }
 
     @Override
@@ -71,10 +71,11 @@ final class BalancerConnection implements HostSockets.Handler {
             return;
         }
         try {
-            var data = ByteBuffer.wrap(sockets.buffer(), 0, ProxyHeader.MAX_LENGTH);
-            if (socket.read(data) < 0) {
+            int bytes = socket.stream().read(loop.buffer(), ProxyHeader.MAX_LENGTH);
+            var data = ByteBuffer.wrap(loop.buffer(), 0, Math.max(0, bytes));
+            if (bytes < 0) {
                 end();
-            } else if (decoder.consume(data.flip())) {
+            } else if (decoder.consume(data)) {
                 var earlyData = new byte[data.remaining()];
                 data.get(earlyData);
                 finish();
@@ -89,7 +90,7 @@ final class BalancerConnection implements HostSockets.Handler {
     public void end() {
         if (header != null) {
             finish();
-            TcpClient.reset(socket);
+            socket.reset();
         }
     }
 

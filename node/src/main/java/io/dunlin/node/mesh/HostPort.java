@@ -1,8 +1,8 @@
 package io.dunlin.node.mesh;
 
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
-import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.HashSet;
@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A published host port that forwards to a service. While it has no forwarding targets it does not listen, so clients
- * immediately get "connection refused". Confined to the {@link HostSockets} thread, except for {@link #setTargets} and
+ * immediately get "connection refused". Confined to the thread of its {@link EventLoop}, except for {@link #setTargets} and
  * {@link #error}.
  */
 public abstract sealed class HostPort permits TcpPort, UdpPort {
-    final HostSockets sockets;
+    final EventLoop loop;
     final IngressEndpoint ingress;
     final PublishedPort port;
     private boolean isClosed;
@@ -43,18 +43,21 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     private record Targets(List<Target> next, Set<Target> all) {}
 
     /** Creates a port that is not yet open. */
-    HostPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
-        this.sockets = sockets;
+    HostPort(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
+        this.loop = loop;
         this.ingress = ingress;
         this.port = port;
         this.number = port.published();
     }
 
-    /** Creates a {@code TcpPort} or {@code UdpPort}, depending on the protocol. The port is not yet open. */
-    public static HostPort of(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
-        return port.protocol() == IpProtocol.TCP
-                ? new TcpPort(sockets, ingress, port)
-                : new UdpPort(sockets, ingress, port);
+    /** Creates a TCP port that is not yet open. */
+    public static HostPort tcp(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
+        return new TcpPort(loop, ingress, port);
+    }
+
+    /** Creates a UDP or SCTP port that is not yet open. */
+    public static HostPort datagram(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
+        return new UdpPort(sockets, ingress, port);
     }
 
     /**
@@ -95,7 +98,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         var all = new HashSet<>(newTargets);
         all.addAll(kept);
         targets = new Targets(List.copyOf(newTargets), Set.copyOf(all));
-        sockets.execute(this::reconcile);
+        loop.execute(this::reconcile);
     }
 
     /** Returns the error that requires the port to be reopened, or empty if no such error has occurred. Thread-safe. */
@@ -142,7 +145,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         return all.get(first % all.size());
     }
 
-    /** Closes the port and resets its connections. */
+    /** Closes the port and resets its connections. If there are many, later tasks of the loop reset most of them. */
     public final void close() throws IOException {
         isClosed = true;
         stopListening();

@@ -1,8 +1,7 @@
 package io.dunlin.node.mesh;
 
 import io.dunlin.node.PublishedPort;
-import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
 import io.dunlin.tcp.TcpStack;
@@ -72,21 +71,19 @@ public final class MeshWarmUp implements AutoCloseable {
     private final int[] requestCounts = new int[CLIENTS];
     private final SocketHost near;
     private final SocketHost far;
-    private final HostSockets sockets;
+    private final EventLoop loop;
     private final HostPort port;
     private final TcpListener backend;
 
-    /** Opens the port, in the network namespace of the calling thread. */
-    public MeshWarmUp(LongSupplier nanoClock, RandomGenerator random, ErrorLog errors) throws IOException {
+    /** Opens the port on a loop in the caller's network namespace. Closing this object closes the loop. */
+    public MeshWarmUp(EventLoop loop, LongSupplier nanoClock, RandomGenerator random) throws IOException {
+        this.loop = loop;
         near = new SocketHost("warm-up", nearDevice, List.of(NEAR), _ -> List.of(), nanoClock, random);
         far = new SocketHost("warm-up", farDevice, List.of(FAR), _ -> List.of(), nanoClock, random);
         backend = far.withTcp(tcp -> Objects.requireNonNull(tcp.listen(null, PORT, CLIENTS, () -> {})));
-        sockets = HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, nanoClock, errors);
-        port = HostPort.of(
-                sockets,
-                new IngressEndpoint(near, List.of()),
-                new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));
-        sockets.call(() -> {
+        port = HostPort.tcp(
+                loop, new IngressEndpoint(near, List.of()), new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));
+        loop.call(() -> {
             port.open();
             return true;
         });
@@ -173,7 +170,7 @@ public final class MeshWarmUp implements AutoCloseable {
                 client.close();
             }
         }
-        sockets.close();
+        loop.close();
         near.close();
         far.close();
         batch.close();

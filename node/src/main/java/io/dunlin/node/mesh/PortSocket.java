@@ -1,5 +1,6 @@
 package io.dunlin.node.mesh;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -21,7 +22,7 @@ interface PortSocket {
      * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
-            HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Handler handler)
+            HostSockets sockets, int protocol, InetAddress address, int number, EventLoop.Handler handler)
             throws IOException {
         return protocol == IpProtocol.SCTP
                 ? SctpPortSocket.open(sockets, address, number, handler)

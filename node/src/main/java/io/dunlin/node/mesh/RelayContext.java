@@ -1,6 +1,6 @@
 package io.dunlin.node.mesh;
 
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.nio.ByteBuffer;
@@ -8,15 +8,15 @@ import java.nio.ByteBuffer;
 /**
  * The resources that all TCP client connections of a published port share.
  *
- * @param sockets the event loop for the client-facing host sockets
+ * @param loop the event loop for the client-facing host sockets
  * @param overlay the user-space socket stack for the backend connections
  * @param budget the memory limit for all connections of the node
  * @param responseBuffer a scratch buffer for short responses, guarded by the socket stack's lock
  */
-record RelayContext(HostSockets sockets, SocketHost overlay, BufferBudget budget, ByteBuffer responseBuffer) {
+record RelayContext(EventLoop loop, SocketHost overlay, BufferBudget budget, ByteBuffer responseBuffer) {
     private static final int MAX_INLINE_RESPONSE = 1 << 13;
 
-    RelayContext(HostSockets sockets, SocketHost overlay) {
-        this(sockets, overlay, overlay.budget(), ByteBuffer.allocate(MAX_INLINE_RESPONSE));
+    RelayContext(EventLoop loop, SocketHost overlay) {
+        this(loop, overlay, overlay.budget(), ByteBuffer.allocate(MAX_INLINE_RESPONSE));
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node.mesh;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.SctpSocket;
@@ -31,8 +32,8 @@ final class SctpPortSocket implements PortSocket {
         this.number = number;
     }
 
-    static @Nullable SctpPortSocket open(
-            HostSockets sockets, InetAddress address, int number, HostSockets.Handler owner) throws IOException {
+    static @Nullable SctpPortSocket open(HostSockets sockets, InetAddress address, int number, EventLoop.Handler owner)
+            throws IOException {
         Optional<String> unavailableReason = Linux.unavailableReason();
         if (unavailableReason.isPresent()) {
             throw new IOException("port " + number + "/sctp requires Linux raw sockets: " + unavailableReason.get());

@@ -1,14 +1,12 @@
 package io.dunlin.node.mesh;
 
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.ClientSocket;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketRelay;
 import java.io.IOException;
-import java.net.StandardSocketOptions;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Proxies one client connection to a backend connection. A reset on either side is propagated to the other. Confined to
- * the {@link HostSockets} thread.
+ * the thread of its {@link EventLoop}.
  */
-final class TcpClient implements HostSockets.Handler {
+final class TcpClient implements EventLoop.Handler {
     /**
      * The connect timeout for a backend connection that preserves the client's source address. The backend may never
      * respond if its node runs an earlier release, or if the client's address is assigned to the backend's host.
@@ -27,10 +25,10 @@ final class TcpClient implements HostSockets.Handler {
     private static final Duration CONNECT_FALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
     private final RelayContext context;
-    private final SocketChannel client;
+    private final ClientSocket client;
     private final Consumer<TcpClient> onClosed;
-    private final SelectionKey key;
     private final SocketRelay relay;
+    private final Runnable relayTask = this::relay;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** Whether a thread is currently using the relay. */
@@ -38,7 +36,6 @@ final class TcpClient implements HostSockets.Handler {
 
     private volatile TcpConnection backend;
     private @Nullable ReconnectTask reconnectTask;
-    private boolean isKeptAlive;
     private boolean isClosed;
 
     /**
@@ -50,7 +47,7 @@ final class TcpClient implements HostSockets.Handler {
      */
     TcpClient(
             RelayContext context,
-            SocketChannel client,
+            ClientSocket client,
             byte[] prefix,
             TcpConnection backend,
             Consumer<TcpClient> onClosed)
@@ -59,10 +56,8 @@ final class TcpClient implements HostSockets.Handler {
         this.client = client;
         this.backend = backend;
         this.onClosed = onClosed;
-        this.relay = new SocketRelay(context.overlay(), client, prefix);
-        this.key = context.sockets().register(client, 0, this);
-        // Disable Nagle's algorithm: the original sender has already decided when to flush.
-        client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        this.relay = new SocketRelay(context.overlay(), client.stream(), prefix);
+        client.watch(0, this);
         watchBackend();
     }
 
@@ -95,7 +90,7 @@ final class TcpClient implements HostSockets.Handler {
             }
         };
         reconnectTask = retry;
-        context.sockets().schedule(CONNECT_FALLBACK_TIMEOUT, retry);
+        context.loop().schedule(CONNECT_FALLBACK_TIMEOUT, retry);
     }
 
     /**
@@ -128,7 +123,7 @@ final class TcpClient implements HostSockets.Handler {
      * be relayed.
      */
     private boolean tryRespondInline() {
-        if (!context.sockets().isAsleep() || !isRelaying.compareAndSet(false, true)) {
+        if (!context.loop().prefersInlineWrites() || !isRelaying.compareAndSet(false, true)) {
             return false;
         }
         try {
@@ -140,7 +135,7 @@ final class TcpClient implements HostSockets.Handler {
 
     private void schedule() {
         if (!isScheduled.getAndSet(true)) {
-            context.sockets().execute(this::relay);
+            context.loop().execute(relayTask);
         }
     }
 
@@ -165,9 +160,7 @@ final class TcpClient implements HostSockets.Handler {
                 close();
                 return;
             }
-            if (key.interestOps() != relay.operations()) {
-                key.interestOps(relay.operations());
-            }
+            client.watch(relay.operations(), this);
             if (hasMore) {
                 schedule();
             }
@@ -189,7 +182,7 @@ final class TcpClient implements HostSockets.Handler {
 
     private boolean transfer() throws IOException {
         try {
-            return relay.carry(backend, context.sockets().buffer());
+            return relay.carry(backend, context.loop().buffer());
         } finally {
             isRelaying.set(false);
         }
@@ -202,7 +195,7 @@ final class TcpClient implements HostSockets.Handler {
             backend.close();
             return true;
         });
-        client.close();
+        client.stream().close();
     }
 
     /** Resets both connections, so that neither peer mistakes a truncated stream for a complete one. */
@@ -211,7 +204,7 @@ final class TcpClient implements HostSockets.Handler {
         if (!isClosed) {
             unregister();
             abort(context, backend);
-            reset(client);
+            client.reset();
         }
     }
 
@@ -224,37 +217,11 @@ final class TcpClient implements HostSockets.Handler {
         });
     }
 
-    /**
-     * Enables TCP keepalive on the client socket. This is deferred to the first periodic sweep, because most
-     * connections have closed by then.
-     */
-    @Override
-    public void sweep(long nowNanos) {
-        if (!isKeptAlive) {
-            isKeptAlive = true;
-            try {
-                client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-            } catch (IOException e) {
-                // the socket is already closed
-            }
-        }
-    }
-
     private void unregister() {
         isClosed = true;
         if (reconnectTask != null) {
             reconnectTask.action = null;
         }
-        key.cancel();
         onClosed.accept(this);
-    }
-
-    /** Closes a client connection with a reset. */
-    static void reset(SocketChannel client) {
-        try (client) {
-            client.setOption(StandardSocketOptions.SO_LINGER, 0);
-        } catch (IOException e) {
-            // the socket is already closed
-        }
     }
 }

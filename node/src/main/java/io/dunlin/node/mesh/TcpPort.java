@@ -1,17 +1,16 @@
 package io.dunlin.node.mesh;
 
 import io.dunlin.node.PublishedPort;
-import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.ClientSocket;
+import io.dunlin.node.host.EventLoop;
+import io.dunlin.node.host.ListeningSocket;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +42,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A connection from the ingress endpoint's own address is ordinary overlay traffic, and does not need
- * {@code ClientStage}. This class is confined to the {@link HostSockets} thread.
+ * {@code ClientStage}. This class is confined to the thread of its {@link EventLoop}, which on Linux is the worker
+ * of step 5, so no method may block.
  */
-final class TcpPort extends HostPort implements HostSockets.Handler {
+final class TcpPort extends HostPort implements EventLoop.Handler {
     private static final int BACKLOG = 1024;
 
     /**
@@ -60,14 +60,16 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
      */
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
-    private final Set<HostSockets.Handler> clients = new HashSet<>();
-    private final RelayContext context;
-    private @Nullable ServerSocketChannel listener;
-    private @Nullable SelectionKey key;
+    /** The maximum number of connections to accept or to reset before yielding to the loop's other work. */
+    private static final int CONNECTIONS_PER_TURN = 64;
 
-    TcpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
-        super(sockets, ingress, port);
-        this.context = new RelayContext(sockets, ingress.overlay());
+    private final Set<EventLoop.Handler> clients = new LinkedHashSet<>();
+    private final RelayContext context;
+    private @Nullable ListeningSocket listener;
+
+    TcpPort(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
+        super(loop, ingress, port);
+        this.context = new RelayContext(loop, ingress.overlay());
     }
 
     @Override
@@ -79,21 +81,13 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
         var bindAddress = address == null
                 ? new InetSocketAddress(number())
                 : new InetSocketAddress(address.toInetAddress(), number());
-        var opened = ServerSocketChannel.open();
-        try {
-            opened.bind(bindAddress, BACKLOG);
-            number(((InetSocketAddress) opened.getLocalAddress()).getPort());
-            key = sockets.register(opened, SelectionKey.OP_ACCEPT, this);
-            listener = opened;
-        } catch (IOException | RuntimeException e) {
-            opened.close();
-            throw e;
-        }
+        listener = loop.listen(bindAddress, BACKLOG, this);
+        number(listener.port());
     }
 
     @Override
     void stopListening() throws IOException {
-        ServerSocketChannel open = listener;
+        ListeningSocket open = listener;
         listener = null;
         if (open != null) {
             open.close();
@@ -102,13 +96,13 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
 
     @Override
     public void ready() {
-        ServerSocketChannel open = listener;
+        ListeningSocket open = listener;
         if (open == null) {
             return;
         }
         try {
-            while (clients.size() < MAX_CONNECTIONS) {
-                SocketChannel client = open.accept();
+            for (int accepted = 0; clients.size() < MAX_CONNECTIONS; accepted++) {
+                ClientSocket client = accepted < CONNECTIONS_PER_TURN ? open.accept() : null;
                 if (client == null) {
                     return;
                 }
@@ -116,66 +110,63 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
             }
         } catch (IOException e) {
             // The usual cause is running out of file descriptors.
-            sockets.errors().record("cannot accept a connection on published port " + number(), e);
+            loop.errors().record("cannot accept a connection on published port " + number(), e);
         }
-        pauseAccepting();
+        setAccepting(open, false);
+        loop.schedule(ACCEPT_PAUSE, () -> setAccepting(open, true));
     }
 
-    private void pauseAccepting() {
-        SelectionKey acceptKey = key;
-        if (acceptKey != null && acceptKey.isValid()) {
-            acceptKey.interestOps(0);
-            sockets.schedule(ACCEPT_PAUSE, () -> {
-                if (acceptKey.isValid()) {
-                    acceptKey.interestOps(SelectionKey.OP_ACCEPT);
-                }
-            });
-        }
-    }
-
-    private void forward(SocketChannel client) {
+    private void setAccepting(ListeningSocket socket, boolean isAccepting) {
         try {
-            var caller = new ClientAddresses(
-                    (InetSocketAddress) client.getRemoteAddress(), (InetSocketAddress) client.getLocalAddress());
+            if (socket.equals(listener)) {
+                socket.setAccepting(isAccepting);
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void forward(ClientSocket client) {
+        try {
+            var caller = new ClientAddresses(client.remoteAddress(), client.localAddress());
             if (port.options().trusts(IpAddress.of(caller.client().getAddress()))) {
                 awaitHeader(client, caller);
             } else {
                 forward(client, caller, new byte[0]);
             }
         } catch (IOException e) {
-            TcpClient.reset(client);
+            client.reset();
         }
     }
 
-    private void awaitHeader(SocketChannel client, ClientAddresses balancer) throws IOException {
+    private void awaitHeader(ClientSocket client, ClientAddresses balancer) throws IOException {
         if (!context.budget().tryReserve(BalancerConnection.MEMORY)) {
-            TcpClient.reset(client);
+            client.reset();
             return;
         }
         try {
-            clients.add(
-                    new BalancerConnection(sockets, client, balancer, this::forwardAfterHeader, this::onHeaderDone));
+            clients.add(new BalancerConnection(loop, client, balancer, this::forwardAfterHeader, this::onHeaderDone));
         } catch (IOException | RuntimeException e) {
             context.budget().release(BalancerConnection.MEMORY);
             throw e;
         }
     }
 
-    private void onHeaderDone(HostSockets.Handler balancer) {
+    private void onHeaderDone(EventLoop.Handler balancer) {
         clients.remove(balancer);
         context.budget().release(BalancerConnection.MEMORY);
     }
 
-    private void forwardAfterHeader(SocketChannel client, ClientAddresses caller, byte[] earlyData) {
+    private void forwardAfterHeader(ClientSocket client, ClientAddresses caller, byte[] earlyData) {
         try {
             forward(client, caller, earlyData);
         } catch (IOException e) {
-            TcpClient.reset(client);
+            client.reset();
         }
     }
 
     /** Forwards a client connection, including any bytes that have already been read from it. */
-    private void forward(SocketChannel client, ClientAddresses caller, byte[] earlyData) throws IOException {
+    private void forward(ClientSocket client, ClientAddresses caller, byte[] earlyData) throws IOException {
         Target target = next(IpAddress.of(caller.client().getAddress()).isIpv4());
         byte[] header = ProxyHeader.of(port.options().proxy(), caller);
         byte[] prefix = Arrays.copyOf(header, header.length + earlyData.length);
@@ -183,12 +174,12 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
         if (target == null
                 || !context.budget().admitsConnection()
                 || !forward(client, caller.client(), prefix, target)) {
-            TcpClient.reset(client);
+            client.reset();
         }
     }
 
     /** Connects to the target and starts relaying. Returns false if no local port is free. */
-    private boolean forward(SocketChannel client, InetSocketAddress from, byte[] prefix, Target target)
+    private boolean forward(ClientSocket client, InetSocketAddress from, byte[] prefix, Target target)
             throws IOException {
         boolean preservesSource = !port.options().snat() && ingress.canPreserveSource(from, target);
         Optional<TcpConnection> asClient = preservesSource ? ingress.connectAs(from, target) : Optional.empty();
@@ -212,6 +203,9 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
 
     @Override
     void closeClients() {
-        Set.copyOf(clients).forEach(HostSockets.Handler::end);
+        clients.stream().limit(CONNECTIONS_PER_TURN).toList().forEach(EventLoop.Handler::end);
+        if (!clients.isEmpty()) {
+            loop.execute(this::closeClients);
+        }
     }
 }

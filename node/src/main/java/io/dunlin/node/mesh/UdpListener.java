@@ -1,5 +1,6 @@
 package io.dunlin.node.mesh;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Listens on a published UDP or SCTP port at one host address, and tracks the client flows. Confined to the
  * {@link HostSockets} thread.
  */
-final class UdpListener implements HostSockets.Handler {
+final class UdpListener implements EventLoop.Handler {
     // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
     // nf_conntrack_udp_timeout_stream after a reply.
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();

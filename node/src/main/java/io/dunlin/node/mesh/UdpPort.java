@@ -26,6 +26,7 @@ final class UdpPort extends HostPort {
      */
     private static final int BIND_ATTEMPTS = 16;
 
+    final HostSockets sockets;
     private final Map<InetAddress, UdpListener> listeners = new HashMap<>();
     private boolean isPolling;
 
@@ -37,6 +38,7 @@ final class UdpPort extends HostPort {
 
     UdpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
         super(sockets, ingress, port);
+        this.sockets = sockets;
     }
 
     @Override

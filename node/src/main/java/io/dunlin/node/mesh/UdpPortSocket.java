@@ -1,5 +1,6 @@
 package io.dunlin.node.mesh;
 
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
 import java.io.IOException;
 import java.net.BindException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link PortSocket} backed by a kernel UDP socket. */
 record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket {
-    static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, HostSockets.Handler owner)
+    static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, EventLoop.Handler owner)
             throws IOException {
         DatagramChannel channel = DatagramChannel.open(
                 address instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);

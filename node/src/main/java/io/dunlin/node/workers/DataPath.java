@@ -270,6 +270,16 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         return worker.call(code);
     }
 
+    /** Returns whether the worker uses Linux system calls, and can therefore poll file descriptors. */
+    boolean isNative() {
+        return underlay instanceof LinuxUdpSocket;
+    }
+
+    /** Adds an event loop for host sockets to the duty cycle of a {@linkplain #isNative native} worker. */
+    WorkerLoop addLoop(ErrorLog errors) throws IOException {
+        return WorkerLoop.on(worker, nanoClock, errors);
+    }
+
     /** Delegates to {@link UdpBatchSocket#kind}. */
     String socketKind() {
         return underlay.kind();

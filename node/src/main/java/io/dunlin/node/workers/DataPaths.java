@@ -28,6 +28,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -35,6 +36,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -151,6 +154,23 @@ public final class DataPaths implements AutoCloseable {
      */
     public <T> T callInNamespace(Callable<T> code) throws IOException {
         return all.getFirst().callInNamespace(code);
+    }
+
+    /** Runs a long task in the node's network namespace without blocking a worker, and waits for its result. */
+    public <T> T callOnNewThread(String name, Callable<T> code) throws IOException {
+        var task = new FutureTask<>(code);
+        callInNamespace(() -> Thread.ofPlatform().name(name).daemon().start(task));
+        try {
+            return task.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for " + name);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(name + " failed", e.getCause());
+        }
     }
 
     /** Returns the total number of packets received from endpoints and from the underlay. */

@@ -100,6 +100,11 @@ public final class Devices {
         if (device.queues() > 1) {
             return dataPaths;
         }
-        return List.of(dataPaths.get(Math.floorMod(device.name().hashCode(), dataPaths.size())));
+        return List.of(pathOf(device.name(), dataPaths));
+    }
+
+    /** Returns the worker that reads from the single-queue device with the given name. */
+    static DataPath pathOf(String device, List<DataPath> dataPaths) {
+        return dataPaths.get(Math.floorMod(device.hashCode(), dataPaths.size()));
     }
 }

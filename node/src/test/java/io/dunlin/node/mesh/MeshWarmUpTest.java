@@ -3,23 +3,32 @@ package io.dunlin.node.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.host.EventLoop;
+import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.workers.WorkerLoop;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link MeshWarmUp} on loopback. */
 class MeshWarmUpTest {
     private final ErrorLog errors = new ErrorLog("warm");
 
-    private MeshWarmUp open() throws IOException {
-        return new MeshWarmUp(System::nanoTime, new Random(1), errors);
+    private MeshWarmUp open(boolean linux) throws IOException {
+        EventLoop loop = linux
+                ? WorkerLoop.standalone("warm", System::nanoTime, errors)
+                : HostSockets.start("warm", HostSockets.NamespaceRunner.CURRENT, System::nanoTime, errors);
+        return new MeshWarmUp(loop, System::nanoTime, new Random(1));
     }
 
-    @Test
-    void runsToCompletion() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void runsToCompletion(boolean linux) throws IOException {
         var looks = new AtomicInteger();
-        try (var warmUp = open()) {
+        try (var warmUp = open(linux)) {
             assertThat(warmUp.run(() -> looks.incrementAndGet() < 0)).isTrue();
         }
         assertThat(looks).hasValueGreaterThan(30);
@@ -28,7 +37,7 @@ class MeshWarmUpTest {
 
     @Test
     void stopsOnRequest() throws IOException {
-        try (var warmUp = open()) {
+        try (var warmUp = open(false)) {
             assertThat(warmUp.run(() -> true)).isFalse();
         }
     }

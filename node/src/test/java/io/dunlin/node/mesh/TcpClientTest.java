@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.host.ClientSocket;
+import io.dunlin.node.host.EventLoop;
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.node.host.ListeningSocket;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
 import io.dunlin.tcp.sockets.SocketHost;
@@ -14,11 +17,11 @@ import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,21 +72,38 @@ class TcpClientTest {
 
     /** Sends a request whose first backend connection goes to the closed port, and whose retry goes to the given one. */
     private void request(int retryPort) throws IOException {
-        try (var listener =
-                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            client.connect(listener.getLocalAddress());
-            client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
-            SocketChannel accepted = listener.accept();
-            accepted.configureBlocking(false);
-            var endpoint = new IngressEndpoint(ingress, List.of());
-            sockets.call(() -> {
-                TcpConnection first = endpoint.connectAs(CLIENT, new Target(BACKEND, CLOSED_PORT))
-                        .orElseThrow();
-                new TcpClient(new RelayContext(sockets, ingress), accepted, new byte[0], first, _ -> isClosed.set(true))
-                        .reconnectOnTimeout(endpoint, new Target(BACKEND, retryPort));
-                return true;
-            });
-        }
+        var endpoint = new IngressEndpoint(ingress, List.of());
+        var listening = new AtomicReference<ListeningSocket>();
+        var handler = new EventLoop.Handler() {
+            @Override
+            public void ready() {
+                try (ListeningSocket listener = Objects.requireNonNull(listening.get())) {
+                    ClientSocket accepted = Objects.requireNonNull(listener.accept());
+                    TcpConnection first = endpoint.connectAs(CLIENT, new Target(BACKEND, CLOSED_PORT))
+                            .orElseThrow();
+                    new TcpClient(
+                                    new RelayContext(sockets, ingress),
+                                    accepted,
+                                    new byte[0],
+                                    first,
+                                    _ -> isClosed.set(true))
+                            .reconnectOnTimeout(endpoint, new Target(BACKEND, retryPort));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+
+            @Override
+            public void end() {}
+        };
+        int port = sockets.call(() -> {
+            ListeningSocket listener =
+                    sockets.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, handler);
+            listening.set(listener);
+            return listener.port();
+        });
+        client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
     }
 
     /** Delivers the waiting packets in both directions, and returns true. */

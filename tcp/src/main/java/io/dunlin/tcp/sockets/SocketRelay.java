@@ -4,8 +4,6 @@ import io.dunlin.tcp.KernelSendBuffer;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import java.io.IOException;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -44,7 +42,7 @@ public final class SocketRelay {
     private static final int NOT_PEEKED = -1;
 
     private final SocketHost host;
-    private final SocketChannel socket;
+    private final RelayedSocket socket;
     private final KernelSendBuffer sendBuffer;
 
     /**
@@ -115,6 +113,16 @@ public final class SocketRelay {
      * @param first the bytes to write to the overlay connection first
      */
     public SocketRelay(SocketHost host, SocketChannel socket, byte[] first) {
+        this(host, RelayedSocket.of(socket), first);
+    }
+
+    /**
+     * Creates a relay for a kernel socket that need not be a JDK channel.
+     *
+     * @param host the socket stack that owns the overlay connection
+     * @param first the bytes to write to the overlay connection first
+     */
+    public SocketRelay(SocketHost host, RelayedSocket socket, byte[] first) {
         this.host = host;
         this.socket = socket;
         this.sendBuffer = new KernelSendBuffer(host.tcp().budget());
@@ -158,13 +166,14 @@ public final class SocketRelay {
             return false;
         }
         int bytes = connection.peek(buffer, 0, buffer.length);
-        var data = ByteBuffer.wrap(buffer, 0, bytes);
+        int sent = 0;
         try {
-            var _ = send(data);
+            sent = socket.write(buffer, bytes);
+            resizeSendBuffer(sent);
         } catch (IOException e) {
             return false; // carry() will hit the same failure and close the relay.
         } finally {
-            connection.skip(data.position());
+            connection.skip(sent);
         }
         return connection.available() == 0 && !(isConnectionFull && connection.room() > 0);
     }
@@ -200,10 +209,11 @@ public final class SocketRelay {
             }
             if (bytes < 0) {
                 isConnectionEof = true;
-                var _ = socket.shutdownOutput();
+                socket.shutdownOutput();
                 return false;
             }
-            delivered = send(ByteBuffer.wrap(buffer, 0, bytes));
+            delivered = socket.write(buffer, bytes);
+            resizeSendBuffer(delivered);
             isSocketFull = delivered < bytes;
             writeLimit = isSocketFull
                     ? Math.max(MIN_WRITE_LIMIT, delivered)
@@ -215,13 +225,11 @@ public final class SocketRelay {
         return true;
     }
 
-    private int send(ByteBuffer data) throws IOException {
-        int sent = socket.write(data);
+    private void resizeSendBuffer(int sent) throws IOException {
         int size = sendBuffer.wrote(sent);
         if (size > 0) {
-            socket.setOption(StandardSocketOptions.SO_SNDBUF, size);
+            socket.setSendBufferSize(size);
         }
-        return sent;
     }
 
     /**
@@ -273,7 +281,7 @@ public final class SocketRelay {
                 return 0; // Stop reading until the peer acknowledges some data.
             }
             int desired = Math.min(space, buffer.length);
-            int bytes = socket.read(ByteBuffer.wrap(buffer, 0, desired));
+            int bytes = socket.read(buffer, desired);
             isSocketDrained =
                     bytes < desired; // After a short read, wait for readiness instead of paying for another read.
             if (bytes != 0) {

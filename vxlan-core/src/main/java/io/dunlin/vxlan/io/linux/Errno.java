@@ -32,7 +32,9 @@ final class Errno {
     static final int EADDRNOTAVAIL = 99;
     static final int ENETDOWN = 100;
     static final int ENETUNREACH = 101;
+    static final int ECONNABORTED = 103;
     static final int ENOBUFS = 105;
+    static final int ENOTCONN = 107;
     static final int ECONNREFUSED = 111;
     static final int EHOSTUNREACH = 113;
 

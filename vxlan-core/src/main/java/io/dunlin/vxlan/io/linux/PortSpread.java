@@ -17,8 +17,15 @@ final class PortSpread {
     private static final int BATCHES_PER_VOTE = 256;
 
     /**
+     * The amount of work, in system calls or their equivalent in bytes, after which a worker votes even if it has sent
+     * fewer batches. A worker that serves a published port sends few but large batches, and would otherwise take
+     * seconds to decide.
+     */
+    private static final int CALLS_PER_VOTE = 1024;
+
+    /**
      * The net number of worker votes needed to turn source port sharing on or off. Collecting this many votes takes
-     * about 0.1 seconds at full load.
+     * a fraction of a second at full load.
      */
     private static final int VOTE_THRESHOLD = 16;
 
@@ -124,8 +131,10 @@ final class PortSpread {
         void sent(long small, int count) {
             savedCalls += Long.bitCount(small) - Long.bitCount(shared(small));
             bytes += count;
-            if (++batches == BATCHES_PER_VOTE) {
-                vote(savedCalls, batches + bytes / BYTES_PER_CALL);
+            batches++;
+            long cost = batches + bytes / BYTES_PER_CALL;
+            if (batches == BATCHES_PER_VOTE || cost + savedCalls >= CALLS_PER_VOTE) {
+                vote(savedCalls, cost);
                 batches = 0;
                 savedCalls = 0;
                 bytes = 0;

@@ -30,6 +30,10 @@ final class Sockaddr {
         return address.isIpv4() ? SocketCalls.AF_INET : SocketCalls.AF_INET6;
     }
 
+    static int family(Memory memory, int offset) {
+        return memory.hostU16(offset + FAMILY);
+    }
+
     static int length(int family) {
         return family == SocketCalls.AF_INET ? IPV4_LENGTH : IPV6_LENGTH;
     }

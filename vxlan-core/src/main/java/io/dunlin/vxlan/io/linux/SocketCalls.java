@@ -121,6 +121,11 @@ final class SocketCalls {
         }
     }
 
+    /** Sets an option whose value is the structure at {@code address}. */
+    static int setsockopt(CallState state, int socket, int level, int option, long address, int bytes) {
+        return SETSOCKOPT.call(state, socket, level, option, address, bytes);
+    }
+
     /** Sets the timeout in seconds after which {@link #recv} fails with EAGAIN. */
     static int setReceiveTimeout(CallState state, int socket, int seconds) {
         try (var arena = Arena.ofConfined()) {

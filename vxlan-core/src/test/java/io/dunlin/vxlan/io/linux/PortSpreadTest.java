@@ -54,7 +54,7 @@ class PortSpreadTest {
 
     @Test
     void manySmallFlowsSharePortsUntilTheLoadChanges() {
-        send(tally, 40, 1000);
+        send(tally, 40, 100);
         assertThat(portsOf64Flows()).as("a burst").isGreaterThan(35);
         send(tally, 40, LONG);
         assertThat(portsOf64Flows()).isEqualTo(4);
@@ -62,6 +62,13 @@ class PortSpreadTest {
         assertThat(portsOf64Flows()).as("a pause").isEqualTo(4);
         send(tally, 1, LONG);
         assertThat(portsOf64Flows()).isGreaterThan(35);
+    }
+
+    /** This is the pattern of a busy published port, which sends the requests of many clients in each batch. */
+    @Test
+    void aFewHundredLargeBatchesTriggerSharing() {
+        send(tally, 64, 300);
+        assertThat(spread.used()).isEqualTo(4);
     }
 
     /** This is the pattern of requests on many connections: bursts with single packets in between. */
@@ -107,7 +114,7 @@ class PortSpreadTest {
         PortSpread.Tally other = spread.newTally();
         for (int i = 0; i < LONG; i++) {
             send(tally, 40, 1);
-            send(other, 1, 1);
+            other.sent(bits(1), 400 << 10);
             assertThat(spread.used()).isEqualTo(64);
         }
     }
