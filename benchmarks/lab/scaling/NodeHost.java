@@ -103,6 +103,7 @@ public final class NodeHost {
             case "await-name" -> await(node -> node.resolves(words[1]));
             case "create" -> createService(words[1], Integer.parseInt(words[2]));
             case "running" -> runningTasks();
+            case "offering" -> swarm().services().getLast().nodes().size();
             case "starts" -> taskStarts.get();
             case "complete" -> count(node -> hasBackends(node, Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             case "rotate" -> rotateKeys();

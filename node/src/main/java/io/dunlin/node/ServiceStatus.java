@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param spec the specification, including the allocated virtual IPs
  * @param maker the node that created the service
- * @param nodes the live nodes that announce the service
+ * @param nodes the live nodes that announce the service. In a swarm of more than 32 nodes, other nodes need not announce
+ *     a service of the managers; use {@code SwarmService.nodes()} there
  * @param backends the service's backends, sorted by name
  */
 public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, List<BackendStatus> backends) {

@@ -78,7 +78,7 @@ public interface SwarmService {
 
     /**
      * Returns the nodes that announce this service, as seen by the queried node. That node must have joined the
-     * service's network.
+     * service's network. In a swarm of more than 32 nodes, these are the live nodes that have an address in that network.
      */
     List<String> nodes();
 

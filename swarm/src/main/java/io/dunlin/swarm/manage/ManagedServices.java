@@ -1,7 +1,10 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.NetworkAllocations;
+import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -97,9 +100,33 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
         listing.networks().forEach(network -> names.put(network.id(), network.name()));
         var joined = new TreeMap<String, OverlayNetwork>(String.CASE_INSENSITIVE_ORDER);
         node.networks().forEach(network -> joined.put(network.spec().name(), network));
+        Map<String, List<String>> recipients = recipientsByNetwork();
         return listing.services().stream()
-                .map(each -> describe(each, id -> names.getOrDefault(id, id), joined))
+                .map(each -> describe(each, id -> names.getOrDefault(id, id), joined, recipients))
                 .toList();
+    }
+
+    /**
+     * Returns the names of the live nodes in each network, keyed by network ID, if the swarm is large. Its nodes get their
+     * services from the managers without announcing them. The result is empty for a small swarm.
+     */
+    private Map<String, List<String>> recipientsByNetwork() {
+        List<NetworkAllocations> networks = member.assignments()
+                .filter(latest -> latest.roster().filter(Roster::isLarge).isPresent())
+                .flatMap(Assignments::allocations)
+                .orElse(List.of());
+        Set<String> failed = networks.isEmpty() ? Set.of() : summaries.failedPeers();
+        var recipients = new HashMap<String, List<String>>();
+        for (NetworkAllocations network : networks) {
+            recipients.put(
+                    network.network(),
+                    network.entries().stream()
+                            .map(NetworkAllocations.Entry::node)
+                            .filter(name -> !failed.contains(name))
+                            .sorted()
+                            .toList());
+        }
+        return recipients;
     }
 
     private Listing list(ClusterState state, Predicate<ServiceEntry> filter, Set<String> failedPeers) {
@@ -128,7 +155,10 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
     }
 
     private SwarmService describe(
-            Listed listed, UnaryOperator<String> networkNames, Map<String, OverlayNetwork> joined) {
+            Listed listed,
+            UnaryOperator<String> networkNames,
+            Map<String, OverlayNetwork> joined,
+            Map<String, List<String>> recipients) {
         ServiceEntry service = listed.entry();
         String network = networkNames.apply(service.network());
         Optional<ServiceStatus> seen = Optional.ofNullable(joined.get(network))
@@ -141,7 +171,8 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 network,
                 stored.spec(),
                 stored.published(),
-                seen.map(ServiceStatus::nodes).orElse(List.of()),
+                seen.map(status -> recipients.getOrDefault(service.network(), status.nodes()))
+                        .orElse(List.of()),
                 seen.map(ServiceStatus::backends).orElse(List.of()),
                 stored.tasks(),
                 stored.replicas(),
