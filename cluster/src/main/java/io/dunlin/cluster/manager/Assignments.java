@@ -144,7 +144,11 @@ public final class Assignments {
 
     /** Returns whether other assignments have the same encoding. */
     boolean isSameAs(Assignments other) {
-        return index == other.index && hasKeysOf(other) && view.equals(other.view) && allocations.equals(other.allocations) && roster.equals(other.roster);
+        return index == other.index
+                && hasKeysOf(other)
+                && view.equals(other.view)
+                && allocations.equals(other.allocations)
+                && roster.equals(other.roster);
     }
 
     private boolean hasKeysOf(Assignments other) {

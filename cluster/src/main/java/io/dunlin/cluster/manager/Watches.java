@@ -199,8 +199,8 @@ final class Watches {
     private void runRound(ClusterState state) {
         // A response that is already done has been cancelled, or has timed out.
         waiting.entrySet()
-                .removeIf(each ->
-                        each.getValue().response().isDone() || completeIfChanged(state, each.getKey(), each.getValue()));
+                .removeIf(each -> each.getValue().response().isDone()
+                        || completeIfChanged(state, each.getKey(), each.getValue()));
         views.keySet().removeIf(node -> state.node(node).isEmpty());
         sent.keySet().removeIf(node -> state.node(node).isEmpty());
     }

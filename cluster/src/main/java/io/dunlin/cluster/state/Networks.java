@@ -185,7 +185,9 @@ final class Networks {
     Set<String> nodesIn(String network) {
         var nodes = new HashSet<String>();
         SortedMap<EndpointKey, Allocation> all = allocations.getOrDefault(network, Collections.emptySortedMap());
-        for (var rest = all; !rest.isEmpty(); rest = all.tailMap(EndpointKey.after(rest.firstKey().node()))) {
+        for (var rest = all;
+                !rest.isEmpty();
+                rest = all.tailMap(EndpointKey.after(rest.firstKey().node()))) {
             nodes.add(rest.firstKey().node());
         }
         return Collections.unmodifiableSet(nodes);
@@ -202,8 +204,11 @@ final class Networks {
 
     /** Returns a node's endpoints in a network, ordered by name. */
     List<NodeView.Endpoint> endpoints(String network, String node) {
-        return allocations.getOrDefault(network, Collections.emptySortedMap())
-                .subMap(new EndpointKey(node, ""), EndpointKey.after(node)).entrySet().stream()
+        return allocations
+                .getOrDefault(network, Collections.emptySortedMap())
+                .subMap(new EndpointKey(node, ""), EndpointKey.after(node))
+                .entrySet()
+                .stream()
                 .map(each -> new NodeView.Endpoint(
                         network, each.getKey().endpoint(), each.getValue().addresses()))
                 .toList();

@@ -97,7 +97,9 @@ final class Tasks {
     }
 
     List<TaskEntry> on(String node) {
-        return idsByNode.getOrDefault(node, Collections.emptySortedSet()).stream().map(id -> find(id).orElseThrow()).toList();
+        return idsByNode.getOrDefault(node, Collections.emptySortedSet()).stream()
+                .map(id -> find(id).orElseThrow())
+                .toList();
     }
 
     void write(ByteWriter out) {

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how a manager distributes a network's address allocations to the attached nodes. */
 class AllocationUpdatesTest {
     private final ClusterState state = ClusterState.empty();
-    private final Watches watches = new Watches(view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
+    private final Watches watches = new Watches(
+            view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
     private long number;
 
     /** A node that long-polls as {@link Worker} does. */

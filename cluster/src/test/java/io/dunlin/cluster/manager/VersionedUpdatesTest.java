@@ -156,7 +156,9 @@ class VersionedUpdatesTest {
     @Test
     void aVersionThatTheManagerDoesNotKnowGetsEverythingAtOnce() {
         swarmOf(2);
-        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION).join().version();
+        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION)
+                .join()
+                .version();
         assertThat(watches.nextUpdate(state, "w0", version)).isNotDone();
         assertThat(watches.nextUpdate(state, "w0", version + 1))
                 .isCompletedWithValueMatching(update -> update.base().isEmpty());
@@ -189,7 +191,8 @@ class VersionedUpdatesTest {
         assertThat(mayBeStoredLater(follower, create("web"))).isTrue();
         assertThat(mayBeStoredLater(follower, attach("w0", "own"))).isFalse();
         var rules = new TreeMap<>(Map.of(ServiceEntry.ALLOW_FROM, "service=api"));
-        assertThat(mayBeStoredLater(follower, new Command.UpdateService("web", List.of(), rules))).isFalse();
+        assertThat(mayBeStoredLater(follower, new Command.UpdateService("web", List.of(), rules)))
+                .isFalse();
     }
 
     private boolean mayBeStoredLater(Follower follower, Command change) {

@@ -25,7 +25,8 @@ class WatchesTest {
     private static final int NODES = 1000;
 
     private final ClusterState state = ClusterState.empty();
-    private final Watches watches = new Watches(view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
+    private final Watches watches = new Watches(
+            view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
     private final Map<String, CompletableFuture<Assignments>> news = new HashMap<>();
     private long number;
 

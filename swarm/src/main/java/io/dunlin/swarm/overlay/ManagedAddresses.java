@@ -283,7 +283,8 @@ final class ManagedAddresses implements AddressAuthority {
         NetworkEntry entry = open.get(network);
         return entry != null
                 && membership.assignments().stream()
-                        .filter(latest -> latest.roster().filter(Roster::isLarge).isPresent())
+                        .filter(latest ->
+                                latest.roster().filter(Roster::isLarge).isPresent())
                         .flatMap(latest -> latest.view().services().stream())
                         .anyMatch(each -> each.name().equals(service) && each.isIn(entry.id()));
     }

@@ -103,7 +103,8 @@ final class SwarmAllocations implements Allocations {
                 Services services = before.map(Network::services)
                         .filter(known -> known.source.equals(view.services()))
                         .orElseGet(() -> Services.of(view, entry.id(), specs));
-                Map<String, Node> nodes = index(allocations, before.map(Network::nodes).orElse(Map.of()));
+                Map<String, Node> nodes =
+                        index(allocations, before.map(Network::nodes).orElse(Map.of()));
                 updated.byVni.put(entry.vni(), new Network(entry, nodes, services));
             }
         }
@@ -162,7 +163,9 @@ final class SwarmAllocations implements Allocations {
     @Override
     public boolean mayServe(String node, Vni vni, String service) {
         Network network = byVni.get(vni.value());
-        if (network == null || network.entry.isAttachable() || !network.services.specs.containsKey(lowerCase(service))) {
+        if (network == null
+                || network.entry.isAttachable()
+                || !network.services.specs.containsKey(lowerCase(service))) {
             return true;
         }
         Node allocated = network.nodes.get(node);
