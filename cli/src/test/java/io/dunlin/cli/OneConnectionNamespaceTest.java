@@ -8,6 +8,7 @@ import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,9 @@ class OneConnectionNamespaceTest {
         var command = new ArrayList<>(List.of("env", "-u", "HTTPS_PROXY", "-u", "https_proxy", "bash", "-c"));
         command.addAll(List.of("printf 'GET /page HTTP/1.0\\r\\n\\r\\n' | \"$@\"", "bash"));
         command.addAll(OwnProgram.command("connect", "--join", Machine.address(3), "--token-file", token, target));
-        return lab.run("laptop", command.toArray(String[]::new)).toString();
+        // A cold JVM joins, agrees on keys and leaves. Beside four nodes, that takes over ten seconds on two cores.
+        return lab.run("laptop", Duration.ofMinutes(1), command.toArray(String[]::new))
+                .toString();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dunlin.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -91,11 +92,18 @@ class StateMemoryTest {
     @MethodSource("shapes")
     void takesTenTimesItsBytesAtMost(Consumer<IpamState> shape) throws MalformedStateException {
         byte[] bytes = filled(shape);
+        // The heap is shared with the test runner's threads, so a single measurement can include their objects.
+        long[] taken = {heapOf(bytes), heapOf(bytes), heapOf(bytes)};
+        Arrays.sort(taken);
+        assertThat(taken[1]).as("%d bytes", bytes.length).isLessThan((long) MAX_HEAP_PER_BYTE * bytes.length);
+    }
+
+    private static long heapOf(byte[] bytes) throws MalformedStateException {
         long before = IpamScaleTest.used();
         IpamState read = IpamState.read(bytes, UsageListener.NONE);
         long taken = IpamScaleTest.used() - before;
-        assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MAX_HEAP_PER_BYTE * bytes.length);
         assertThat(read.toBytes()).isEqualTo(bytes);
+        return taken;
     }
 
     private static byte[] filled(Consumer<IpamState> shape) {
