@@ -25,6 +25,7 @@ final class HeldAcks {
     /** The longest time for which an ACK is held. On a silent stack, the timer thread runs timers up to 4 ms late. */
     static final long MAX_DELAY = TIMEOUT + TimeUnit.MILLISECONDS.toNanos(4);
 
+    /** The largest number of bytes that may stay unacknowledged. */
     static final int MAX_ALLOWANCE = 256 << 10;
 
     /** Half of the minimum retransmission timeout, after which an idle sender restarts with its initial window. */

@@ -29,7 +29,7 @@ public final class InternetChecksum {
         if (bytes >= LOOP_THRESHOLD) {
             MemorySegment segment = memory.segment();
             sum = segment.isNative()
-                    ? sumOfNativeWords(segment, from, bytes >>> 3)
+                    ? sumOfWords(segment, from, bytes >>> 3)
                     : sumOfHeapWords(memory, from, bytes >>> 3);
             at += bytes & ~7;
             rest = bytes & 7;
@@ -78,7 +78,7 @@ public final class InternetChecksum {
      * <p>Only native segments may reach this loop. A few heap segments are enough to pollute its type profile, and C2
      * then compiles it without vector instructions for all callers (docs/adr/0054).
      */
-    private static long sumOfNativeWords(MemorySegment memory, long from, int words) {
+    private static long sumOfWords(MemorySegment memory, long from, int words) {
         long sum = 0;
         for (int i = 0; i < words; i++) {
             sum += halves(memory.get(LONG, from + 8L * i));
