@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.dunlin.cluster.manager.Roster;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.ServiceStatus;
 import io.dunlin.testkit.Await;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -15,6 +17,7 @@ import io.dunlin.vxlan.wire.IpPacket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +68,43 @@ class MemorySwarmTest {
             Await.await(() -> network + " " + one.overlay().stats(), () -> passes(web, db));
             Await.await(() -> network + " " + two.overlay().stats(), () -> passes(db, web));
         }
+    }
+
+    @Test
+    void aLargeSwarmDoesNotGossipTheServicesOfItsManagersButListsTheirNodes() throws IOException {
+        one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
+        attach(one, "backend", "client");
+        attach(two, "backend", "server");
+        one.swarm().createService("backend", ServiceSpec.named("early"));
+        Await.await(() -> announcers(one, "early").size() == 2);
+        for (int i = 0; i < Roster.LARGE_SWARM; i++) {
+            attach(swarm.worker("extra" + i), "backend", "resident" + i);
+        }
+
+        one.swarm().createService("backend", ServiceSpec.named("late"));
+        Await.await(() ->
+                !announcers(one, "late").isEmpty() && !announcers(two, "late").isEmpty());
+        // A node gossips its rows in order, so an announcement of the service would arrive before this backend.
+        two.network("backend")
+                .attach(EndpointSpec.named("late.1").service("late").inMemory());
+        Await.await(() -> !one.network("backend")
+                .services()
+                .status("late")
+                .orElseThrow()
+                .backends()
+                .isEmpty());
+        assertThat(announcers(one, "late")).containsExactly("host1");
+        assertThat(one.swarm().services())
+                .hasSize(2)
+                .allSatisfy(service -> assertThat(service.nodes()).hasSize(Roster.LARGE_SWARM + 2));
+    }
+
+    private static List<String> announcers(SwarmNode node, String service) {
+        return node.network("backend")
+                .services()
+                .status(service)
+                .map(ServiceStatus::nodes)
+                .orElse(List.of());
     }
 
     @Test

@@ -92,6 +92,16 @@ public final class Assignments {
     }
 
     /**
+     * Returns whether the swarm has more than {@link Roster#LARGE_SWARM} nodes. An in-memory swarm has no roster, so the
+     * nodes in its networks are counted instead.
+     */
+    public boolean isLargeSwarm() {
+        return roster.map(Roster::isLarge)
+                .orElseGet(() -> allocations.orElse(List.of()).stream()
+                        .anyMatch(network -> network.entries().size() > Roster.LARGE_SWARM));
+    }
+
+    /**
      * Returns a digest of these assignments. A manager uses the digest to determine whether a node is up to date, and
      * which parts the node is missing.
      */
@@ -160,9 +170,9 @@ public final class Assignments {
      * swarm if only other nodes and services without access rules have changed.
      */
     boolean mayBeStoredLater(Assignments earlier) {
-        return roster.filter(Roster::isLarge).isPresent()
+        return isLargeSwarm()
                 && hasKeysOf(earlier)
-                && view.services(List.of()).equals(earlier.view.services(List.of()))
+                && view.withServices(List.of()).equals(earlier.view.withServices(List.of()))
                 && restrictedServices().equals(earlier.restrictedServices());
     }
 

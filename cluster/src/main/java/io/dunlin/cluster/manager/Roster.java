@@ -100,7 +100,7 @@ public final class Roster {
         return Optional.ofNullable(byName.get(name));
     }
 
-    public boolean isLarge() {
+    boolean isLarge() {
         return byName.size() > LARGE_SWARM;
     }
 

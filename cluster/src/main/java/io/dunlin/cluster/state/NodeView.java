@@ -57,7 +57,12 @@ public record NodeView(
     }
 
     /** Returns a copy with other services. */
-    public NodeView services(List<ServiceEntry> others) {
+    public NodeView withServices(List<ServiceEntry> others) {
+        return with(others, tasks, isExtended, finishedTasks);
+    }
+
+    private NodeView with(
+            List<ServiceEntry> newServices, Optional<List<Task>> newTasks, boolean extended, List<String> finished) {
         return new NodeView(
                 swarm,
                 name,
@@ -70,10 +75,10 @@ public record NodeView(
                 keysDueMillis,
                 networks,
                 endpoints,
-                others,
-                tasks,
-                isExtended,
-                finishedTasks);
+                newServices,
+                newTasks,
+                extended,
+                finished);
     }
 
     /** Returns the networks of one of this node's tasks, in the order of its specification; empty if its service has been removed. */
@@ -254,18 +259,7 @@ public record NodeView(
     }
 
     private NodeView readExtension(ByteReader in) {
-        return new NodeView(
-                swarm,
-                name,
-                dataPathPort,
-                raftId,
-                managers,
-                roots,
-                removals,
-                removed,
-                keysDueMillis,
-                networks,
-                endpoints,
+        return with(
                 services.stream().map(service -> service.readExtension(in)).toList(),
                 tasks.map(
                         all -> all.stream().map(task -> task.readExtension(in)).toList()),

@@ -48,7 +48,7 @@ public final class ViewDelta {
             }
         }
         return new ByteWriter()
-                .byteArray(after.services(changed).toBytes())
+                .byteArray(after.withServices(changed).toBytes())
                 .list(runs, (out, run) -> out.int32(run.start).int32(run.count))
                 .toBytes();
     }
@@ -75,6 +75,6 @@ public final class ViewDelta {
             nextChanged += isChanged ? run.count : 0;
         }
         in.requireEnd();
-        return partial.services(services);
+        return partial.withServices(services);
     }
 }

@@ -203,6 +203,29 @@ class VersionedUpdatesTest {
     }
 
     @Test
+    void aCorruptUpdateIsAppliedOrRejectedAsMalformed() {
+        swarmOf(2);
+        apply(create("one"));
+        var follower = new Follower("w0");
+        apply(create("two"));
+        byte[] update = follower.response.join().toBytes();
+        var random = new Random(57);
+        int rejected = 0;
+        for (int i = 0; i < 20_000; i++) {
+            byte[] corrupt = update.clone();
+            for (int flips = random.nextInt(3); flips >= 0; flips--) {
+                corrupt[random.nextInt(corrupt.length)] = (byte) random.nextInt();
+            }
+            try {
+                var _ = VersionedUpdate.apply(corrupt, follower.current);
+            } catch (MalformedBytesException e) {
+                rejected++;
+            }
+        }
+        assertThat(rejected).isBetween(1, 19_999);
+    }
+
+    @Test
     void aDeltaThatIsTruncatedOrForAnotherViewIsRejected() {
         swarmOf(1);
         NodeView empty = Views.of(state, "w0");

@@ -4,7 +4,6 @@ import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.NetworkAllocations;
-import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -112,7 +111,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
      */
     private Map<String, List<String>> recipientsByNetwork() {
         List<NetworkAllocations> networks = member.assignments()
-                .filter(latest -> latest.roster().filter(Roster::isLarge).isPresent())
+                .filter(Assignments::isLargeSwarm)
                 .flatMap(Assignments::allocations)
                 .orElse(List.of());
         Set<String> failed = networks.isEmpty() ? Set.of() : summaries.failedPeers();

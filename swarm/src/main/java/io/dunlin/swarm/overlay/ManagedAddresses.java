@@ -3,7 +3,6 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -283,8 +282,7 @@ final class ManagedAddresses implements AddressAuthority {
         NetworkEntry entry = open.get(network);
         return entry != null
                 && membership.assignments().stream()
-                        .filter(latest ->
-                                latest.roster().filter(Roster::isLarge).isPresent())
+                        .filter(Assignments::isLargeSwarm)
                         .flatMap(latest -> latest.view().services().stream())
                         .anyMatch(each -> each.name().equals(service) && each.isIn(entry.id()));
     }
