@@ -2,7 +2,6 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.UntrustedPeerException;
@@ -22,9 +21,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,11 +35,6 @@ import java.util.stream.Stream;
  * certificate when renewal is due, even if the certificate has already expired.
  */
 public final class Worker implements Closeable {
-    private static final String ASSIGNMENTS = "news";
-    private static final String LEVEL = "level";
-    private static final byte[] NEWEST_LEVEL =
-            new ByteWriter().int32(ClusterState.NEWEST_LEVEL).toBytes();
-
     /** The timeout of a long poll. A manager responds after 20 s even if nothing has changed. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -55,6 +47,7 @@ public final class Worker implements Closeable {
 
     private final Setup setup;
     private final WorkerFiles files;
+    private final StoredAssignments stored;
     private final WorkerCredentials credentials;
     private final ManagerContact contact;
     private final KnownAddresses addresses;
@@ -94,6 +87,7 @@ public final class Worker implements Closeable {
         this.connector = new Connector(setup.host().tunnels());
         this.setup = setup;
         this.files = files;
+        this.stored = new StoredAssignments(files);
         this.credentials = credentials;
         this.contact = new ManagerContact(setup.host());
         this.incarnation = setup.host().random().nextLong();
@@ -128,7 +122,7 @@ public final class Worker implements Closeable {
             throws IOException {
         // The credentials file is written last, because its presence marks the directory as belonging to a swarm
         // member.
-        files.write(LEVEL, NEWEST_LEVEL); // The managers already know this state format level from the join request.
+        new StoredAssignments(files).create();
         KnownAddresses addresses = KnownAddresses.create(setup.book(), files);
         addresses.addGiven(given);
         var worker = new Worker(
@@ -152,20 +146,11 @@ public final class Worker implements Closeable {
     public static Worker resume(Setup setup) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
-        Optional<Assignments> stored = files.read(ASSIGNMENTS).flatMap(Worker::readAssignments);
+        Optional<Assignments> stored = new StoredAssignments(files).read();
         var worker = new Worker(setup, files, KnownAddresses.load(setup.book(), files), credentials, stored);
         stored.ifPresent(setup.listener());
         worker.poller.start();
         return worker;
-    }
-
-    private static Optional<Assignments> readAssignments(byte[] bytes) {
-        try {
-            return Optional.of(Assignments.read(bytes));
-        } catch (MalformedBytesException e) {
-            // The file is corrupt or from another version. The managers send the assignments again.
-            return Optional.empty();
-        }
     }
 
     /**
@@ -414,31 +399,12 @@ public final class Worker implements Closeable {
 
     private void adopt(Assignments now) throws IOException {
         if (delivered.filter(now::isSameAs).isEmpty()) {
-            store(now);
+            stored.replace(assignments, now);
             assignments = Optional.of(now);
             credentials.trust(now.view().roots());
             setup.listener().accept(now);
             delivered = assignments;
         }
-    }
-
-    private void store(Assignments now) {
-        if (assignments.filter(now::mayBeStoredLater).isPresent()) {
-            files.writeLater(ASSIGNMENTS, now::toBytes);
-            return;
-        }
-        if (view().filter(before ->
-                        Collections.disjoint(before.managers(), now.view().managers()))
-                .isPresent()) {
-            // The swarm may have been restored from a backup that predates this node's upgrade.
-            files.writeEventually(LEVEL, new byte[0]);
-        }
-        files.writeEventually(ASSIGNMENTS, now.toBytes());
-        files.discardIfOutdated(
-                ASSIGNMENTS,
-                outdated -> readAssignments(outdated)
-                        .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
-                        .isPresent());
     }
 
     /** Sets the handler for the managers' queries; see {@link ClusterMember#setQueryHandler}. */
@@ -455,9 +421,9 @@ public final class Worker implements Closeable {
      * upgrade or downgrade.
      */
     private void announceLevel() throws IOException {
-        if (!Arrays.equals(files.read(LEVEL).orElse(new byte[0]), NEWEST_LEVEL)
+        if (!stored.isLevelAnnounced()
                 && change(new Command.SetLevel(node(), ClusterState.NEWEST_LEVEL)) instanceof Outcome.Done) {
-            files.writeEventually(LEVEL, NEWEST_LEVEL);
+            stored.onLevelAnnounced();
         }
     }
 
