@@ -203,6 +203,11 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** Warms up the data path, so that it is JIT-compiled before traffic arrives. Waits for idle CPU time first. */
     public void warmUp(NodeSupervisor started) throws InterruptedException {
+        if (!JitCompilers.canOptimize(System.getProperty("java.vm.info", ""))) {
+            // The warm-up would run several times as long, and there is no optimized code to wait for.
+            log.accept("node " + name + " is warm");
+            return;
+        }
         IdleCpuWait.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
