@@ -304,6 +304,10 @@
   <profiles>
     <profile>
       <id>slow</id>
+      <properties>
+        <!-- The code under test runs in child processes, which need the CPU more than the optimizing compiler does. -->
+        <tests.jvm>-XX:TieredStopAtLevel=1</tests.jvm>
+      </properties>
       <build>
         <plugins>
           <plugin>

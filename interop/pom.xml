@@ -82,6 +82,7 @@
       <id>slow</id>
       <properties>
         <tests.forks>2</tests.forks>
+        <tests.jvm>-XX:TieredStopAtLevel=1</tests.jvm>
       </properties>
     </profile>
   </profiles>

@@ -83,6 +83,10 @@ public final class Suite {
                 .warmupTime(TimeValue.milliseconds(form.warmupMillis))
                 .measurementIterations(form.iterations)
                 .measurementTime(TimeValue.milliseconds(form.iterationMillis));
+        if (form == Arguments.RunLength.SHORT && arguments.benchmarks().isEmpty()) {
+            // The pools may allocate, so their other combinations would add two minutes and no check.
+            options.param("percent", "99").param("policy", "NEXT_FIT");
+        }
         if (arguments.json() != null) {
             options.resultFormat(ResultFormatType.JSON).result(arguments.json().toString());
         }

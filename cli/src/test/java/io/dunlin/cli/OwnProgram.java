@@ -9,32 +9,30 @@ import java.util.List;
  * at once.
  */
 public final class OwnProgram {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private OwnProgram() {}
 
     public static List<String> command(String... arguments) {
-        return with(System.getProperty("java.class.path"), arguments);
+        return of(Main.class, arguments);
     }
 
     /** Returns the command line with a different class path, for a user who cannot read the build directory. */
     static List<String> with(String classPath, String... arguments) {
-        return java(classPath, Main.class, arguments);
+        return java(List.of("-cp", classPath), Main.class, arguments);
     }
 
     /** Returns the command line for another main class. */
     static List<String> of(Class<?> main, String... arguments) {
-        return java(System.getProperty("java.class.path"), main, arguments);
+        return java(ClassArchive.options(), main, arguments);
     }
 
-    private static List<String> java(String classPath, Class<?> main, String... arguments) {
+    private static List<String> java(List<String> classOptions, Class<?> main, String... arguments) {
         var all = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx160m",
-                "-cp",
-                classPath,
-                main.getName()));
+                JAVA, "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx160m"));
+        all.addAll(classOptions);
+        all.add(main.getName());
         all.addAll(List.of(arguments));
         return all;
     }
