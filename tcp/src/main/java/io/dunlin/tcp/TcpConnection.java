@@ -43,6 +43,7 @@ public final class TcpConnection {
     private boolean isFinReceived;
     private boolean isInputClosed;
     private boolean isAbandoned;
+    private boolean hasRepeatedSyn;
     private int segment;
 
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
@@ -405,6 +406,7 @@ public final class TcpConnection {
         if (isAcknowledgment && reply.acknowledgment != sender.next()) {
             if (!reply.has(TcpHeader.FLAG_RST)) {
                 stack.reset(tuple, reply.acknowledgment, 0);
+                repeatSynOnce();
             }
             return;
         }
@@ -427,6 +429,17 @@ public final class TcpConnection {
             }
         } else { // Simultaneous open.
             state = TcpState.SYN_RECEIVED;
+            output.sendSyn(sender.unacknowledged());
+        }
+    }
+
+    /**
+     * Sends the SYN again without waiting for the retransmission timeout. The peer answered for an earlier connection,
+     * usually one in TIME-WAIT, which the preceding RST removes. A peer that ignores the RST must not cause a loop.
+     */
+    private void repeatSynOnce() {
+        if (!hasRepeatedSyn) {
+            hasRepeatedSyn = true;
             output.sendSyn(sender.unacknowledged());
         }
     }

@@ -170,6 +170,17 @@ public final class TcpStack {
         return connection;
     }
 
+    /**
+     * Removes the connection with this four-tuple if it is in TIME-WAIT, so that a proxied client can reuse its port.
+     * The next connection has later timestamps, by which the peer recognizes old segments (RFC 6191).
+     */
+    public void endTimeWait(IpAddress local, int ownPort, IpAddress remote, int port) {
+        TcpConnection previous = connections.get(new FourTuple(local, ownPort, remote, port));
+        if (previous != null && previous.state() == TcpState.TIME_WAIT) {
+            previous.finish();
+        }
+    }
+
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
     private @Nullable FourTuple findFreePort(IpAddress local, IpAddress remote, int port) {
         int first = random.nextInt(EphemeralPorts.COUNT);

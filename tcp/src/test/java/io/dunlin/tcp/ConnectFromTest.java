@@ -29,6 +29,38 @@ class ConnectFromTest {
     }
 
     @Test
+    void onlyAConnectionInTimeWaitGivesUpItsPort() {
+        TcpConnection first = Objects.requireNonNull(script.tcp.connectFrom(CLIENT, 4000, PEER, 80, () -> {}));
+        int sequence = script.next().sequence;
+        script.take(BACK, TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK, 7, sequence + 1, 1000, 0);
+        script.tcp.endTimeWait(CLIENT, 4000, PEER, 80);
+        assertThat(first.state()).isEqualTo(TcpState.ESTABLISHED);
+
+        first.close();
+        script.advanceTime(1).take(BACK, TcpHeader.FLAG_FIN | TcpHeader.FLAG_ACK, 8, sequence + 2, 1000, 0);
+        assertThat(first.state()).isEqualTo(TcpState.TIME_WAIT);
+        script.tcp.endTimeWait(CLIENT, 4000, PEER, 80);
+
+        assertThat(script.tcp.connectFrom(CLIENT, 4000, PEER, 80, () -> {})).isNotNull();
+    }
+
+    @Test
+    void theSynIsRepeatedOnceIfThePeerAnswersForAnEarlierConnection() {
+        assertThat(script.tcp.connectFrom(CLIENT, 4000, PEER, 80, () -> {})).isNotNull();
+        int sequence = script.next().sequence;
+
+        script.take(BACK, TcpHeader.FLAG_ACK, 7, sequence + 5000, 1000, 0);
+        assertThat(script.next().has(TcpHeader.FLAG_RST)).isTrue();
+        Segment repeated = script.next();
+        assertThat(repeated.has(TcpHeader.FLAG_SYN)).isTrue();
+        assertThat(repeated.sequence).isEqualTo(sequence);
+
+        script.take(BACK, TcpHeader.FLAG_ACK, 7, sequence + 5000, 1000, 0);
+        assertThat(script.next().has(TcpHeader.FLAG_RST)).isTrue();
+        script.assertSilent();
+    }
+
+    @Test
     void otherPacketsToThatAddressAreIgnored() {
         script.take(BACK, TcpHeader.FLAG_SYN, 7, 0, 1000, 0).assertSilent();
         script.take(BACK, TcpHeader.FLAG_ACK, 7, 9, 1000, 0).assertSilent();

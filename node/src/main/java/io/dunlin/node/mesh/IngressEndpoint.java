@@ -40,8 +40,11 @@ public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
      */
     Optional<TcpConnection> connectAs(InetSocketAddress client, Target target) {
         IpAddress address = IpAddress.of(client.getAddress());
-        return overlay.withTcp(tcp -> Optional.ofNullable(
-                tcp.connectFrom(address, client.getPort(), target.address(), target.port(), () -> {})));
+        return overlay.withTcp(tcp -> {
+            tcp.endTimeWait(address, client.getPort(), target.address(), target.port());
+            return Optional.ofNullable(
+                    tcp.connectFrom(address, client.getPort(), target.address(), target.port(), () -> {}));
+        });
     }
 
     /** Connects to the target from the ingress endpoint's address. Returns empty if no local port is free. */

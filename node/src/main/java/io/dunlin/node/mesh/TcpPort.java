@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       {@link BalancerConnection} first reads the client's address from the PROXY protocol header.
  *   <li>{@link IngressEndpoint} opens a second connection to the next target, through the user-space TCP stack of the node's
  *       ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that address is
- *       unusable in the overlay; then it is the ingress endpoint's address.
+ *       unusable in the overlay; then it is the ingress endpoint's address. If the client's previous connection from that
+ *       port is still closing, the new one waits as a {@link WaitingClient}.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
  *       after an optional PROXY header for the backend. If the backend does not respond to the client's address within
  *       a second, or refuses the connection, it reconnects from the ingress endpoint's address.
@@ -62,6 +63,14 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
 
     /** The maximum number of connections to accept or to reset before yielding to the loop's other work. */
     private static final int CONNECTIONS_PER_TURN = 64;
+
+    /**
+     * The first and the last pause of a {@link WaitingClient}. The pause doubles, so the client waits half a second in
+     * total before it is forwarded from the ingress endpoint's address.
+     */
+    private static final Duration FIRST_REUSE_PAUSE = Duration.ofMillis(1);
+
+    private static final Duration LAST_REUSE_PAUSE = Duration.ofMillis(256);
 
     private final Set<EventLoop.Handler> clients = new LinkedHashSet<>();
     private final RelayContext context;
@@ -171,34 +180,71 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         byte[] header = ProxyHeader.of(port.options().proxy(), caller);
         byte[] prefix = Arrays.copyOf(header, header.length + earlyData.length);
         System.arraycopy(earlyData, 0, prefix, header.length, earlyData.length);
-        if (target == null
-                || !context.budget().admitsConnection()
-                || !forward(client, caller.client(), prefix, target)) {
+        if (target == null) {
             client.reset();
+        } else {
+            connect(new Request(client, caller.client(), prefix, target), FIRST_REUSE_PAUSE);
         }
     }
 
-    /** Connects to the target and starts relaying. Returns false if no local port is free. */
-    private boolean forward(ClientSocket client, InetSocketAddress from, byte[] prefix, Target target)
-            throws IOException {
-        boolean preservesSource = !port.options().snat() && ingress.canPreserveSource(from, target);
-        Optional<TcpConnection> asClient = preservesSource ? ingress.connectAs(from, target) : Optional.empty();
-        Optional<TcpConnection> backend = asClient.or(() -> ingress.connect(target));
-        if (backend.isEmpty()) {
-            return false;
+    /** A client, and the bytes that the target gets before the client's further data. */
+    @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
+    private record Request(ClientSocket client, InetSocketAddress from, byte[] prefix, Target target) {}
+
+    /**
+     * Connects to the target and starts relaying, or resets the client if there is no memory or no local port is free.
+     *
+     * @param pause how long to wait if the client's address and port are still in use
+     */
+    private void connect(Request request, Duration pause) throws IOException {
+        if (!context.budget().admitsConnection()) {
+            request.client().reset();
+            return;
         }
+        if (!port.options().snat() && ingress.canPreserveSource(request.from(), request.target())) {
+            Optional<TcpConnection> asClient = ingress.connectAs(request.from(), request.target());
+            if (asClient.isPresent()) {
+                relay(request, asClient.get()).reconnectOnTimeout(ingress, request.target());
+                return;
+            }
+            if (pause.compareTo(LAST_REUSE_PAUSE) <= 0) {
+                connectLater(request, pause);
+                return;
+            }
+        }
+        Optional<TcpConnection> backend = ingress.connect(request.target());
+        if (backend.isPresent()) {
+            relay(request, backend.get());
+        } else {
+            request.client().reset();
+        }
+    }
+
+    private void connectLater(Request request, Duration pause) throws IOException {
+        var waiting = new WaitingClient(request.client(), clients::remove);
+        request.client().watch(0, waiting);
+        clients.add(waiting);
+        loop.schedule(pause, () -> {
+            try {
+                if (clients.remove(waiting)) {
+                    connect(request, pause.multipliedBy(2));
+                }
+            } catch (IOException e) {
+                request.client().reset();
+            }
+        });
+    }
+
+    private TcpClient relay(Request request, TcpConnection backend) throws IOException {
         TcpClient proxied;
         try {
-            proxied = new TcpClient(context, client, prefix, backend.get(), clients::remove);
+            proxied = new TcpClient(context, request.client(), request.prefix(), backend, clients::remove);
         } catch (IOException | RuntimeException e) {
-            TcpClient.abort(context, backend.get()); // otherwise the backend connection would leak
+            TcpClient.abort(context, backend); // otherwise the backend connection would leak
             throw e;
         }
         clients.add(proxied);
-        if (asClient.isPresent()) {
-            proxied.reconnectOnTimeout(ingress, target);
-        }
-        return true;
+        return proxied;
     }
 
     @Override

@@ -90,10 +90,10 @@ final class ClientFlows {
                 shard.begin(slot, route);
             } else if (shard.isExpired(slot, now)) {
                 shard.begin(slot, route);
+            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.mayReopen(slot, route)) {
+                shard.begin(slot, route); // the client has reused the port
             } else if (!route.equals(shard.routes[slot])) {
                 return false;
-            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isClosed(slot)) {
-                shard.begin(slot, route); // the client has reused the port
             }
             shard.update(slot, flags, CLIENT_FIN, 0, now);
             return true;
@@ -236,8 +236,13 @@ final class ClientFlows {
             words[slot * WORDS + STATE_WORD] = (long) now << 32 | state;
         }
 
-        boolean isClosed(int slot) {
-            return isClosedState((int) words[slot * WORDS + STATE_WORD]);
+        /**
+         * Returns whether a VTEP may replace a flow with a new one. An SCTP association also counts as closed during its
+         * handshake, so only its own VTEP may replace it.
+         */
+        boolean mayReopen(int slot, Route.Remote route) {
+            boolean isTcp = ClientKey.protocol(words[slot * WORDS + PORTS_WORD]) == IpProtocol.TCP;
+            return isClosedState((int) words[slot * WORDS + STATE_WORD]) && (isTcp || route.equals(routes[slot]));
         }
 
         private static boolean isClosedState(int state) {

@@ -87,10 +87,13 @@ class ClientFlowsTest {
 
         assertThat(flows.fromClient(client(1), ONE, END, 7401)).isTrue();
         assertThat(flows.toClient(client(1), DATA, 9000)).as("half-closed").isEqualTo(ONE);
+        assertThat(flows.fromClient(client(1), OTHER, SYN, 9000)).isFalse();
         assertThat(flows.toClient(client(1), END, 9001)).isEqualTo(ONE);
-        assertThat(flows.fromClient(client(1), OTHER, SYN, 9002)).isFalse();
-        assertThat(flows.fromClient(client(1), OTHER, SYN, 9012)).isTrue();
-        assertThat(flows.toClient(client(1), DATA, 9013)).isEqualTo(OTHER);
+        assertThat(flows.fromClient(client(1), OTHER, DATA, 9002)).isFalse();
+        assertThat(flows.fromClient(client(1), OTHER, SYN, 9002))
+                .as("the client reuses its port")
+                .isTrue();
+        assertThat(flows.toClient(client(1), DATA, 9003)).isEqualTo(OTHER);
     }
 
     @Test

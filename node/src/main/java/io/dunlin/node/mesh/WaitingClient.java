@@ -1,0 +1,22 @@
+package io.dunlin.node.mesh;
+
+import io.dunlin.node.host.ClientSocket;
+import io.dunlin.node.host.EventLoop;
+import java.util.function.Consumer;
+
+/**
+ * A client that has reconnected from the same port before the backend connection of its previous connection has closed.
+ * Nothing is read from it while it waits.
+ *
+ * @param onClosed called if the port closes the client while it waits
+ */
+record WaitingClient(ClientSocket client, Consumer<EventLoop.Handler> onClosed) implements EventLoop.Handler {
+    @Override
+    public void ready() {}
+
+    @Override
+    public void end() {
+        onClosed.accept(this);
+        client.reset();
+    }
+}
