@@ -283,7 +283,7 @@ public final class Gossip implements AutoCloseable {
 
     /** Returns the member with the given name, if it is known. */
     public Optional<Member> member(String name) {
-        return members().stream().filter(member -> member.name().equals(name)).findAny();
+        return protocol.member(name);
     }
 
     /** Returns the local member as other members see it. */

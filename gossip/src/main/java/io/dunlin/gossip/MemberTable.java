@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * order. That is about 16 bytes plus the state, which members in one JVM can share. A map of objects would be ten times
  * larger, which for a simulation of 10,000 members is ten gigabytes instead of one.
  *
- * <p>Confined to the protocol thread, except that {@link #snapshot} is thread-safe.
+ * <p>Confined to the protocol thread, except that {@link #snapshot} and {@link #find} are thread-safe.
  */
 final class MemberTable {
     /** The maximum number of members. The table must be bounded because any sender can forge member names. */
@@ -237,6 +238,11 @@ final class MemberTable {
             slots[slot(states[index].name())] = index + 1;
         }
         snapshot = null;
+    }
+
+    /** Returns the member with the given name in any state, in constant time. */
+    synchronized Optional<Member> find(String name) {
+        return Optional.ofNullable(get(name)).map(MemberTable::member);
     }
 
     /**

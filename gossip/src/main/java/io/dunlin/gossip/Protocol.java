@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -285,6 +286,11 @@ final class Protocol {
     /** Returns an immutable, unordered snapshot of all known members, including the local one. Thread-safe. */
     List<Member> members() {
         return table.snapshot().all();
+    }
+
+    /** Returns the member with the given name, if it is known. Thread-safe. */
+    Optional<Member> member(String name) {
+        return table.find(name);
     }
 
     /**
