@@ -59,6 +59,9 @@ public final class ClusterKeys {
     /** How long ticks stay frequent after the nodes have changed, because a node's address or identity may follow. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
+    /** A tick visits every member, so those that only wait for such details are further apart in a large cluster. */
+    private static final Duration SETTLING_TICK_PER_MEMBER = Duration.ofMillis(8);
+
     /**
      * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
      * the clock was adjusted or the machine may have been restored from a snapshot.
@@ -226,12 +229,23 @@ public final class ClusterKeys {
     }
 
     private boolean isSteady() {
-        return nanoClock.getAsLong() - settledNanos >= 0 && isRingSaved && isInstalled && rotation.isSteady();
+        return !isSettling() && !hasPendingWork();
+    }
+
+    private boolean isSettling() {
+        return nanoClock.getAsLong() - settledNanos < 0;
+    }
+
+    private boolean hasPendingWork() {
+        return !isRingSaved || !isInstalled || !rotation.isSteady();
     }
 
     private void poll() {
         detectRollback();
-        if (!isSteady() || nanoClock.getAsLong() - tickedNanos >= steadyTick.toNanos()) {
+        long elapsed = nanoClock.getAsLong() - tickedNanos;
+        if (elapsed >= steadyTick.toNanos()
+                || isSettling() && elapsed >= SETTLING_TICK_PER_MEMBER.toNanos() * members.size()
+                || hasPendingWork()) {
             tick();
         }
     }

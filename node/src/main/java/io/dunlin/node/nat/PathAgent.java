@@ -56,6 +56,9 @@ public final class PathAgent {
     /** The polling interval while all routes are direct. */
     private static final Duration IDLE_POLL_INTERVAL = POLL_INTERVAL.multipliedBy(POLLS_PER_LISTING);
 
+    /** The number of peers up to which each poll reads their liveness even if no route depends on it. */
+    private static final int FEW_PEERS = 32;
+
     /** What the agent needs from its node. Called on the agent's thread. */
     public interface Node {
         /** Returns gossip's routing, or null while gossip is starting. */
@@ -109,6 +112,7 @@ public final class PathAgent {
     private final Map<String, Link> links = new HashMap<>();
     private Set<String> silent = Set.of();
     private boolean isEncrypting;
+    private boolean hasIndirectRoute;
     private boolean hasListed;
     private boolean isReportStale;
     private boolean isAlarmSet;
@@ -209,7 +213,7 @@ public final class PathAgent {
         return result;
     }
 
-    /** Returns the path to a peer, or null if the peer does not support paths. It may be half a second old. */
+    /** Returns the path to a peer, or null if the peer does not support paths. It may be a few seconds old. */
     public @Nullable PathSnapshot path(String peer) {
         return paths.get(peer);
     }
@@ -277,10 +281,12 @@ public final class PathAgent {
         } else if (isListingDue && needsOtherAddresses()) {
             updateSockets();
         }
-        if (isEncrypting || isListingDue || isIdle()) {
+        // One frame from any peer starts the frequent polls for good, and reading the inputs visits every peer.
+        boolean isWatching = isEncrypting && (hasIndirectRoute || peers.size() <= FEW_PEERS || needsOtherAddresses());
+        if (isWatching || isListingDue || isIdle()) {
             isInputStale = true;
         }
-        isReportStale |= isEncrypting;
+        isReportStale |= isWatching || isEncrypting && isListingDue;
     }
 
     private boolean needsOtherAddresses() {
@@ -371,7 +377,8 @@ public final class PathAgent {
         public void routes(List<PeerRoute> routes) {
             dataPaths.paths().replace(routes);
             isReportStale = true;
-            if (routes.stream().anyMatch(route -> route.kind() != PeerRoute.Kind.DIRECT)) {
+            hasIndirectRoute = routes.stream().anyMatch(route -> route.kind() != PeerRoute.Kind.DIRECT);
+            if (hasIndirectRoute) {
                 startEncrypting();
             }
         }
