@@ -243,8 +243,9 @@ public final class ClusterKeys {
     private void poll() {
         detectRollback();
         long elapsed = nanoClock.getAsLong() - tickedNanos;
+        long atNextPoll = elapsed + TICK.toNanos();
         if (elapsed >= steadyTick.toNanos()
-                || isSettling() && elapsed >= SETTLING_TICK_PER_MEMBER.toNanos() * members.size()
+                || isSettling() && atNextPoll > SETTLING_TICK_PER_MEMBER.toNanos() * members.size()
                 || hasPendingWork()) {
             tick();
         }
