@@ -86,7 +86,8 @@ class StreamTest {
 
         accepted.config().setAutoRead(true);
         written.sync();
-        assertThat(client.isWritable()).isTrue();
+        // Netty completes the promise before it updates the writability, in the same task of the event loop.
+        assertThat(client.eventLoop().submit(client::isWritable).get()).isTrue();
         client.close().sync();
         assertThat(served.all.get()).isEqualTo(data);
     }
