@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests temporary nodes with real sockets. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TemporaryNodeTest {
-    private static final String MANAGER = "127.0.143.1";
+    private static final String MANAGER = "127.0.147.1";
 
     private static NodeConfig node(int host) {
         return NodeConfig.named("host" + host)
-                .dataPath("127.0.143." + host)
+                .dataPath("127.0.147." + host)
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE);
     }
