@@ -50,7 +50,10 @@ public final class Tls {
                         new UntrustedPeerException("this node's certificate was not issued by a trusted root CA"));
         // The chain includes the root CA certificate, because a joining node knows only its digest.
         store.setKeyEntry("node", own.key(), IN_MEMORY, new Certificate[] {own.certificate(), root});
-        var keys = KeyManagerFactory.getInstance("PKIX");
+        // This key manager reads the store once. "PKIX" would decrypt the key for every handshake, and the store's
+        // 10,000
+        // rounds of PBKDF2 cost several times as much as the handshake itself.
+        var keys = KeyManagerFactory.getInstance("SunX509");
         keys.init(store, IN_MEMORY);
         return context(
                 keys.getKeyManagers(), new SwarmTrust(presented -> requireManager(presented[0], own.roots(), clock)));
