@@ -64,6 +64,13 @@ public final class Manager implements ClusterStore, Closeable {
     private final DiskFiles files;
     private final PeerLinks peers;
     private final RpcClient rpc;
+
+    /**
+     * Raft's own connections, so that a heartbeat needs no handshake while forwarded requests occupy all others. Discovery
+     * uses them too, which keeps those between followers open for an election.
+     */
+    private final RpcClient raftRpc;
+
     private final Consensus consensus;
     private final Proposer proposer;
     private final RequestSequence requests;
@@ -106,7 +113,8 @@ public final class Manager implements ClusterStore, Closeable {
         this.identity = new ManagerCredentials(files, credentials, roots, host.clock(), host.random());
         this.requests = new RequestSequence(raftIdentity.self().node(), host.clock());
         this.rpc = new RpcClient(identity::tls, host.nanoClock());
-        this.peers = new PeerLinks(setup.book(), rpc, host, identity::endorsement);
+        this.raftRpc = new RpcClient(identity::tls, host.nanoClock());
+        this.peers = new PeerLinks(setup.book(), raftRpc, host, identity::endorsement);
         var thread = new ManagerThread(setup.name(), CLOCK_SPEED);
         var pacer = new UpdatePacer(
                 (delay, task) -> thread.schedule(task, CLOCK_SPEED * delay.toNanos(), TimeUnit.NANOSECONDS));
@@ -148,7 +156,7 @@ public final class Manager implements ClusterStore, Closeable {
             throw e;
         }
         updateAddress(setup.advertise());
-        this.discovery = new ManagerDiscovery(node(), setup.book(), rpc, this, host);
+        this.discovery = new ManagerDiscovery(node(), setup.book(), raftRpc, this, host);
         this.rotation = new RootRotation(components, rpc, host);
         this.upgrade = new LevelUpgrade(node(), this, host);
     }
@@ -165,6 +173,7 @@ public final class Manager implements ClusterStore, Closeable {
     void updateAddress(String host) throws IOException {
         setup.book().put(node(), host, address().getPort(), setup.host().clock().millis());
         rpc.reset();
+        raftRpc.reset();
     }
 
     /**
@@ -485,6 +494,7 @@ public final class Manager implements ClusterStore, Closeable {
         consensus.stop();
         peers.close();
         rpc.close();
+        raftRpc.close();
         files.close();
     }
 }

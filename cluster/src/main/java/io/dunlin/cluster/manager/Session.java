@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -21,11 +22,16 @@ import javax.net.ssl.SSLContext;
 final class Session implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
+    /** The longest random addition in a large swarm, whose nodes would otherwise all reconnect during an election. */
+    private static final Duration LARGE_SWARM_JITTER = Duration.ofSeconds(2);
+
     private final Host host;
+    private final BooleanSupplier isLargeSwarm;
     private final Duration commitTimeout;
     private final RequestSequence requests;
     private final RpcClient rpc;
     private final ManagerSelector selector;
+    private final CallLimiter limiter = new CallLimiter();
 
     /**
      * Creates a session for one node.
@@ -38,10 +44,12 @@ final class Session implements Closeable {
             String node,
             Supplier<SSLContext> tls,
             Supplier<ManagerSelector.Addresses> managers,
+            BooleanSupplier isLargeSwarm,
             Connector connector,
             Host host,
             Duration commitTimeout) {
         this.host = host;
+        this.isLargeSwarm = isLargeSwarm;
         this.commitTimeout = commitTimeout;
         this.requests = new RequestSequence(node, host.clock());
         this.rpc = new RpcClient(tls, host.nanoClock(), connector);
@@ -72,7 +80,7 @@ final class Session implements Closeable {
         long deadline = host.deadline(timeout);
         while (true) {
             try {
-                return callOnce(payload, timeout);
+                return limiter.run(timeout, () -> callOnce(payload, timeout));
             } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
@@ -80,8 +88,14 @@ final class Session implements Closeable {
                     throw e;
                 }
             }
-            host.pause(RETRY_INTERVAL);
+            host.pause(retryDelay());
         }
+    }
+
+    /** Returns how long to wait after every manager was either unreachable or leaderless. */
+    Duration retryDelay() {
+        return RETRY_INTERVAL.plusNanos(
+                isLargeSwarm.getAsBoolean() ? host.random().nextLong(LARGE_SWARM_JITTER.toNanos()) : 0);
     }
 
     /** Tries each manager at most once, until one responds. */

@@ -14,7 +14,7 @@ final class UpdatePacer {
     private static final int MANY_TASKS = 1000;
 
     private static final Duration PAUSE_PER_CHANGE_AND_NODE = Duration.ofNanos(250_000);
-    private static final int MAX_COUNTED_CHANGES = 20;
+    private static final int MAX_COUNTED_CHANGES = 40;
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
     private final BiConsumer<Duration, Runnable> timer;

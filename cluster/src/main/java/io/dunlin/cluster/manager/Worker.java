@@ -40,9 +40,6 @@ public final class Worker implements Closeable {
 
     private static final Duration ERROR_BACKOFF = Duration.ofMillis(500);
 
-    /** The retry delay after every manager was either unreachable or leaderless. */
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Setup setup;
@@ -96,6 +93,7 @@ public final class Worker implements Closeable {
                 node(),
                 credentials::tls,
                 () -> addresses.grouped(view()),
+                () -> assignments().filter(Assignments::isLargeSwarm).isPresent(),
                 connector,
                 setup.host(),
                 setup.commitTimeout());
@@ -324,7 +322,7 @@ public final class Worker implements Closeable {
                 pause(ERROR_BACKOFF);
             } catch (IOException e) {
                 contact.failed(e);
-                pause(RETRY_INTERVAL); // The current assignments stay in effect until new ones arrive.
+                pause(session.retryDelay()); // The current assignments stay in effect until new ones arrive.
                 // The assignments are unreadable or too large for the heap, or a listener has thrown an exception.
             } catch (RuntimeException | OutOfMemoryError e) {
                 contact.failed(e);

@@ -68,6 +68,9 @@ public final class Orchestrator implements AutoCloseable {
     /** The minimum interval between reconciliation rounds. A converged swarm needs none until something changes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    private static final int TASKS_PER_MILLI = 2;
+    private static final long MAX_POLL_MILLIS = 2000;
+
     /** The minimum interval between reconciliation rounds on a node that is not the leader. */
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -177,12 +180,17 @@ public final class Orchestrator implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                Duration interval = runRound() ? POLL_INTERVAL : IDLE_POLL_INTERVAL;
+                Duration interval = runRound() ? intervalFor(timers.size()) : IDLE_POLL_INTERVAL;
                 rounds.await(interval, idleFor);
             }
         } catch (InterruptedIOException e) {
             // The orchestrator was closed.
         }
+    }
+
+    /** Returns the minimum interval between rounds. A round visits every task, on the thread that also runs Raft. */
+    static Duration intervalFor(int tasks) {
+        return Duration.ofMillis(Math.clamp(tasks / TASKS_PER_MILLI, POLL_INTERVAL.toMillis(), MAX_POLL_MILLIS));
     }
 
     /** Restarts the timeouts that every round would have restarted while the orchestrator was asleep. */

@@ -124,6 +124,11 @@ final class TaskTimers {
         this.nanoClock = nanoClock;
     }
 
+    /** Returns the number of tasks that exist or have ended recently. */
+    int size() {
+        return timers.size();
+    }
+
     /** Records the changes since the previous call. */
     void update(ClusterState state) {
         long now = nanoClock.getAsLong();

@@ -456,4 +456,11 @@ class OrchestratorTest {
                 .asString()
                 .contains("3 are unable to run tasks of this kind (image)", "start overlay-node with --docker");
     }
+
+    @Test
+    void roundsAreFurtherApartWithManyTasks() {
+        assertThat(Orchestrator.intervalFor(200)).hasMillis(100);
+        assertThat(Orchestrator.intervalFor(1000)).hasMillis(500);
+        assertThat(Orchestrator.intervalFor(100_000)).hasSeconds(2);
+    }
 }
