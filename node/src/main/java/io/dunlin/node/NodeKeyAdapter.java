@@ -74,7 +74,14 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     public boolean knowsAllNodes() {
         // One other node suffices: it reports the cluster's key if there is one. Nodes that start at the same time may
         // generate two first keys, which costs one rotation and no packet.
-        return node.addresses().knowsCluster() || nodes().size() > 1;
+        if (managers == null) {
+            return node.addresses().knowsCluster() || nodes().size() > 1;
+        }
+        // A node that joins a swarm learns of the members before their records. A first key of its own could then make
+        // the whole swarm rotate.
+        int known = nodes().size();
+        return known >= member.members()
+                && (known > 1 || managers.isPinned() && node.addresses().knowsCluster());
     }
 
     @Override
