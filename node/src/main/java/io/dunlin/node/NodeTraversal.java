@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     private final PeerAuthenticator authenticator;
     private final Runnable requireEncryption;
     private final Runnable wakeKeys;
+    private final AtomicLong identityRevision = new AtomicLong(-1);
 
     /** Assigned once, before gossip starts. */
     private volatile @Nullable PathAgent agent;
@@ -97,7 +99,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
             }
             created.start();
             if (managers != null) {
-                stopWatchingManagers = managers.watchAllocations(created::refresh);
+                stopWatchingManagers = managers.watchAllocations(this::onAssignments);
             }
         }
         var host = new RoutingHost(context.reachedAt(), context.dataPaths(), agent, this);
@@ -163,6 +165,15 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
         if (member != null && !record.equals(announced)) {
             announced = record;
             member.announce(record);
+        }
+    }
+
+    /** Refreshes the agent, which visits every peer, if the managers may have admitted or removed a node. */
+    private void onAssignments() {
+        long revision = authenticator.revision();
+        boolean hasRoster = !authenticator.identity(context.name()).equals(PeerIdentity.ANONYMOUS);
+        if (identityRevision.getAndSet(revision) != revision || !hasRoster) {
+            refreshAgent();
         }
     }
 

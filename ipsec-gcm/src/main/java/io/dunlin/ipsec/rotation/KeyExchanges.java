@@ -72,13 +72,15 @@ final class KeyExchanges {
      * Processes the waiting messages, and sends the requests that are due. Returns the peers with a new pair key.
      *
      * @param isTick whether this is the periodic call, as opposed to the one after a batch of messages
+     * @param senders the senders of that batch, which are the only peers to visit in a large cluster
      */
-    List<Peer> advance(BootId ownBoot, KeyRing ring, boolean isTick, long nowNanos) {
+    List<Peer> advance(BootId ownBoot, KeyRing ring, boolean isTick, Iterable<Peer> senders, long nowNanos) {
         var completed = new ArrayList<Peer>();
         int remaining = MAX_PER_PASS;
-        for (Peer peer : peers.after(name)) {
+        boolean isFullPass = isTick || peers.size() <= SMALL_CLUSTER;
+        for (Peer peer : isFullPass ? peers.after(name) : senders) {
             Incarnation incarnation = peer.incarnation();
-            boolean mayWait = !isTick && peer.canSend() && peers.size() > SMALL_CLUSTER;
+            boolean mayWait = !isFullPass && peer.canSend();
             if (incarnation == null || !keys.isPairwise(incarnation) || mayWait) {
                 continue;
             }

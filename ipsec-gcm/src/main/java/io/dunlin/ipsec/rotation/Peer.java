@@ -269,6 +269,11 @@ final class Peer {
         return outboundSa != null;
     }
 
+    /** Returns whether the outbound security association is derived from a key, which the peer must thus have offered. */
+    boolean canSendWith(KeyId key) {
+        return canSend() && key.equals(selectedKey);
+    }
+
     /** Returns how the key that was last selected for sending is protected, or null if it cannot be used. */
     @Nullable
     KeyProtection protection() {
@@ -277,7 +282,11 @@ final class Peer {
 
     /** Returns whether the peer is refused its newest key, because it could not be authenticated. */
     boolean isUnauthenticated() {
-        return inbox.isRejected() || incarnation != null && newest != null && pairKeys.isRefused(newest, incarnation);
+        return inbox.isRejected()
+                || incarnation != null
+                        && newest != null
+                        && !canSendWith(newest)
+                        && pairKeys.isRefused(newest, incarnation);
     }
 
     // ------------------------------------------------------------------ sent status messages

@@ -125,6 +125,10 @@ final class Peers implements Iterable<Peer> {
                 .toList();
     }
 
+    boolean areSteady(@Nullable KeyId key) {
+        return byName.values().stream().allMatch(peer -> !peer.isAlive() || peer.isSteady(key));
+    }
+
     boolean allOffer(KeyId key) {
         return participating().stream().allMatch(peer -> peer.offered(key) != null);
     }
@@ -146,7 +150,8 @@ final class Peers implements Iterable<Peer> {
      */
     List<String> lagging(KeyRing ring) {
         KeyId newest = ring.newest();
-        if (newest == null) {
+        if (newest == null
+                || ring.hasSingleKey() && byName.values().stream().allMatch(peer -> peer.canSendWith(newest))) {
             return List.of();
         }
         boolean isOffered = allOffer(newest);

@@ -79,6 +79,9 @@ public final class Rotation implements AutoCloseable {
      */
     private boolean areAdvertisementsStale;
 
+    /** Whether all peers were found steady, and none has been touched since. */
+    private boolean arePeersSteady;
+
     private boolean isSetBack;
     private long lastPollNanos;
 
@@ -233,6 +236,7 @@ public final class Rotation implements AutoCloseable {
         if (peer == null) {
             return;
         }
+        arePeersSteady = false;
         try {
             if (exchanges != null && Fragments.isFragment(message)) {
                 if (peer.inbox().add(message)) {
@@ -258,7 +262,9 @@ public final class Rotation implements AutoCloseable {
         if (pendingPeers.isEmpty()) {
             return;
         }
-        fetch(nowNanos);
+        if (pendingPeers.stream().anyMatch(peer -> ring.isBehind(peer.newest()))) {
+            fetch(nowNanos);
+        }
         pendingPeers.addAll(exchangeKeys(false, nowNanos));
         pendingPeers.forEach(this::refresh);
         publish();
@@ -275,7 +281,8 @@ public final class Rotation implements AutoCloseable {
      * {@linkplain #isSteady is steady}. After the process has been suspended, call it before sending any packet.
      */
     public void tick(long nowNanos, long wallMillis) {
-        detectPause(nowNanos);
+        arePeersSteady = false;
+        var _ = detectPause(nowNanos);
         capDueTime(wallMillis);
         if (isLeader() && shouldRotate(nowNanos, wallMillis)) {
             generateKey(wallMillis, nowNanos);
@@ -302,18 +309,14 @@ public final class Rotation implements AutoCloseable {
 
     /**
      * Returns whether no rotation, key exchange or retransmission is pending. It then suffices to call {@link #tick}
-     * well within the {@linkplain RotationConfig#pause pause threshold}.
+     * every few seconds, and it or {@link #detectPause} well within the {@linkplain RotationConfig#pause pause threshold}.
      */
     public boolean isSteady() {
         if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack || areAdvertisementsStale) {
             return false;
         }
-        for (Peer peer : peers) {
-            if (peer.isAlive() && !peer.isSteady(ring.newest())) {
-                return false;
-            }
-        }
-        return !isNearlyExhausted() && authenticator.revision() == identityRevision;
+        arePeersSteady = arePeersSteady || peers.areSteady(ring.newest());
+        return arePeersSteady && !isNearlyExhausted() && authenticator.revision() == identityRevision;
     }
 
     public KeyRing ring() {
@@ -426,7 +429,7 @@ public final class Rotation implements AutoCloseable {
     private List<Peer> exchangeKeys(boolean isTick, long nowNanos) {
         List<Peer> completed = exchanges == null
                 ? List.of()
-                : exchanges.advance(associations.self().boot(), ring, isTick, nowNanos);
+                : exchanges.advance(associations.self().boot(), ring, isTick, pendingPeers, nowNanos);
         isTableStale |= !completed.isEmpty();
         return completed;
     }
@@ -481,7 +484,11 @@ public final class Rotation implements AutoCloseable {
 
     // ------------------------------------------------------------------ clocks and counters
 
-    private void detectPause(long nowNanos) {
+    /**
+     * Records that the process is running, which is much cheaper than a {@link #tick}. Returns true if the process has
+     * been suspended since the last call of either method. The caller must then tick at once.
+     */
+    public boolean detectPause(long nowNanos) {
         boolean wasPaused = isStarted && nowNanos - tickedNanos > config.pause().toNanos();
         if (wasPaused) {
             peers.forEach(Peer::requireConfirmation);
@@ -492,6 +499,7 @@ public final class Rotation implements AutoCloseable {
         }
         isStarted = true;
         tickedNanos = nowNanos;
+        return wasPaused;
     }
 
     /**
@@ -573,6 +581,7 @@ public final class Rotation implements AutoCloseable {
     }
 
     private Peer.Advertisement refresh(Peer peer) {
+        arePeersSteady = false;
         Incarnation incarnation = peer.incarnation();
         var advertisement = new Peer.Advertisement(
                 incarnation == null ? null : incarnation.boot(),

@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -51,17 +50,6 @@ import org.jspecify.annotations.Nullable;
  * all live nodes. Gossip members that are not nodes are not involved.
  */
 public final class ClusterKeys {
-    private static final Duration TICK = Duration.ofMillis(250);
-
-    /** The longest interval between two ticks while the rotation is {@linkplain Rotation#isSteady steady}. */
-    private static final Duration MAX_STEADY_TICK = Duration.ofSeconds(2);
-
-    /** How long ticks stay frequent after the nodes have changed, because a node's address or identity may follow. */
-    private static final Duration SETTLING_TIME = Duration.ofSeconds(5);
-
-    /** A tick visits every member, so those that only wait for such details are further apart in a large cluster. */
-    private static final Duration SETTLING_TICK_PER_MEMBER = Duration.ofMillis(8);
-
     /**
      * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
      * the clock was adjusted or the machine may have been restored from a snapshot.
@@ -132,20 +120,25 @@ public final class ClusterKeys {
     private final @Nullable KeyRingFile file;
     private final Rotation rotation;
     private final RefusedPeers refusals;
-    private final Duration steadyTick;
     private final AtomicBoolean isTickPending = new AtomicBoolean();
 
     // Confined to the agent's thread.
-    private final Set<String> known = new HashSet<>();
+    private final TickSchedule ticks;
+    /** The former members that may still return. */
+    private final Set<String> absent = new HashSet<>();
+
     private final VtepAssociations vteps;
+    private List<Row> nodeRows = List.of();
     private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
     private SecurityAssociations installed = SecurityAssociations.NONE;
     private boolean isRingSaved = true;
     private boolean isInstalled = true;
     private boolean isStatusStale;
-    private long tickedNanos;
-    private long settledNanos;
+    private boolean hasReceived;
+    /** Whether received messages wait for the next poll, so that a burst does not rebuild a large table for each. */
+    private boolean isCollecting;
+
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
     /** The names of the live nodes that do not have an outbound security association yet. */
@@ -177,11 +170,7 @@ public final class ClusterKeys {
         this.random = random;
         this.errors = errors;
         this.refusals = new RefusedPeers(name);
-        // Two ticks that are further apart than the pause threshold would look like a suspended process.
-        Duration withinPause = config.rotation().pause().multipliedBy(2).dividedBy(5);
-        this.steadyTick =
-                Duration.ofNanos(Math.clamp(withinPause.toNanos(), TICK.toNanos(), MAX_STEADY_TICK.toNanos()));
-        this.settledNanos = nanoClock.getAsLong() + SETTLING_TIME.toNanos();
+        this.ticks = new TickSchedule(config.rotation().pause(), nanoClock.getAsLong());
         this.vteps = new VtepAssociations(name, node);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
@@ -225,15 +214,11 @@ public final class ClusterKeys {
 
     /** A node that encrypts keeps watching the clocks and its packet limits, which costs much less than a tick. */
     private Duration pollInterval() {
-        return node.isEncrypting() || !isSteady() ? TICK : steadyTick;
+        return node.isEncrypting() || !isSteady() ? TickSchedule.POLL : ticks.steadyInterval();
     }
 
     private boolean isSteady() {
-        return !isSettling() && !hasPendingWork();
-    }
-
-    private boolean isSettling() {
-        return nanoClock.getAsLong() - settledNanos < 0;
+        return !isCollecting && !ticks.isSettling(nanoClock.getAsLong()) && !hasPendingWork();
     }
 
     private boolean hasPendingWork() {
@@ -242,13 +227,11 @@ public final class ClusterKeys {
 
     private void poll() {
         detectRollback();
-        long elapsed = nanoClock.getAsLong() - tickedNanos;
-        long atNextPoll = elapsed + TICK.toNanos();
-        if (elapsed >= steadyTick.toNanos()
-                || isSettling() && atNextPoll > SETTLING_TICK_PER_MEMBER.toNanos() * members.size()
-                || hasPendingWork()) {
+        long now = nanoClock.getAsLong();
+        if (rotation.detectPause(now) || ticks.isDue(now, members.size(), this::hasPendingWork)) {
             tick();
         }
+        isCollecting = false;
     }
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. Thread-safe. */
@@ -260,30 +243,36 @@ public final class ClusterKeys {
     }
 
     private void receive(KeyMessage message) {
-        isStatusStale = true;
+        hasReceived = true;
+        isStatusStale |= TickSchedule.isSmall(members.size()); // Otherwise, a new table or the next tick updates it.
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());
     }
 
     private void settle() {
-        if (!isStatusStale) {
+        if (!hasReceived && !isStatusStale || isCollecting) {
             return;
         }
-        isStatusStale = false;
+        hasReceived = false;
         rotation.settle(nanoClock.getAsLong());
         if (rotation.ring().isEmpty()) { // the leader may have just heard the last report that the first key waits for
             rotation.tick(nanoClock.getAsLong(), wallClock.getAsLong());
         }
-        updateStatus();
+        if (isStatusStale) {
+            isStatusStale = false;
+            updateStatus();
+        }
     }
 
-    /** Starts key agreement with a new node without waiting for the next tick. Thread-safe. */
+    /** Starts key agreement with a new node at once, unless a large cluster has just ticked. Thread-safe. */
     public void onNodesChanged() {
         if (!isTickPending.getAndSet(true)) {
             agent.execute(() -> {
                 isTickPending.set(false);
-                settledNanos = nanoClock.getAsLong() + SETTLING_TIME.toNanos();
+                ticks.onNodesChanged(nanoClock.getAsLong());
                 detectRollback();
-                tick();
+                if (ticks.mayTick(nanoClock.getAsLong(), members.size())) {
+                    tick();
+                }
             });
         }
     }
@@ -312,10 +301,10 @@ public final class ClusterKeys {
     }
 
     private void tick() {
-        tickedNanos = nanoClock.getAsLong();
+        ticks.onTick(nanoClock.getAsLong());
         isStatusStale = true;
         // Call knowsAllNodes() before reading the member list, so that the list is at least as recent as the result.
-        boolean areAllKnown = node.knowsAllNodes();
+        boolean areAllKnown = rotation.ring().isEmpty() && node.knowsAllNodes();
         updateMembers();
         if (areAllKnown) {
             rotation.knowsAllMembers();
@@ -367,23 +356,28 @@ public final class ClusterKeys {
         }
     }
 
-    private void updateMembers() {
-        var liveMembers = new ArrayList<Member>();
-        for (Row row : node.nodes()) {
-            if (row.key().equals(row.owner())) {
-                liveMembers.add(new Member(row.owner(), row.generation()));
-            }
-        }
-        liveMembers.sort(Comparator.comparing(Member::name));
-        if (!liveMembers.equals(members)) {
-            members = List.copyOf(liveMembers);
+    private void setMembers(List<Row> nodes) {
+        List<Member> live = nodes.stream()
+                .filter(row -> row.key().equals(row.owner()))
+                .map(row -> new Member(row.owner(), row.generation()))
+                .sorted(Comparator.comparing(Member::name))
+                .toList();
+        if (!live.equals(members)) {
+            members.forEach(member -> absent.add(member.name()));
+            live.forEach(member -> absent.remove(member.name()));
+            members = live;
             rotation.members(members);
-            members.forEach(member -> known.add(member.name()));
         }
-        var alive = new HashSet<String>();
-        members.forEach(member -> alive.add(member.name()));
-        known.removeIf(member -> {
-            boolean hasDeparted = !alive.contains(member) && node.hasDeparted(member);
+    }
+
+    private void updateMembers() {
+        List<Row> nodes = node.nodes();
+        if (!nodes.equals(nodeRows)) {
+            setMembers(nodes);
+            nodeRows = nodes;
+        }
+        absent.removeIf(member -> {
+            boolean hasDeparted = node.hasDeparted(member);
             if (hasDeparted) {
                 rotation.forget(member);
             }
@@ -447,6 +441,8 @@ public final class ClusterKeys {
 
         @Override
         public void publish(AssociationTable next) {
+            isStatusStale |= !next.outbound().keySet().equals(table.outbound().keySet());
+            isCollecting = !TickSchedule.isSmall(members.size());
             table = next;
             installAssociations();
         }

@@ -15,7 +15,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns the security associations of each peer, which key rotation knows by name, to the peer's VTEP address.
@@ -34,6 +36,13 @@ final class VtepAssociations {
     /** The live peers that get no associations, because they announce the same reserved address. */
     private Set<String> contested = Set.of();
 
+    // The inputs and the result of the latest resolution. Most ticks find them unchanged.
+    private final Map<String, @Nullable IpAddress> announced = new HashMap<>();
+    private @Nullable Inputs inputs;
+    private SecurityAssociations resolved = SecurityAssociations.NONE;
+
+    private record Inputs(AssociationTable table, List<Member> members, long identityRevision) {}
+
     VtepAssociations(String name, ClusterKeys.Node node) {
         this.name = name;
         this.node = node;
@@ -45,6 +54,21 @@ final class VtepAssociations {
      * @param members the live members
      */
     SecurityAssociations resolve(AssociationTable table, List<Member> members) {
+        var current = new Inputs(table, members, node.authenticator().revision());
+        if (!current.equals(inputs) || hasPeerMoved()) {
+            inputs = null;
+            resolved = assign(table, members);
+            inputs = current;
+        }
+        return resolved;
+    }
+
+    private boolean hasPeerMoved() {
+        return announced.entrySet().stream()
+                .anyMatch(peer -> !Objects.equals(peer.getValue(), node.vtepOf(peer.getKey())));
+    }
+
+    private SecurityAssociations assign(AssociationTable table, List<Member> members) {
         var generations = new HashMap<String, Long>();
         members.forEach(member -> generations.put(member.name(), member.since()));
         generations.remove(name);
@@ -85,8 +109,10 @@ final class VtepAssociations {
         table.inbound().values().forEach(each -> peers.add(each.peer()));
         var vteps = new HashMap<String, IpAddress>();
         var claimants = new HashMap<IpAddress, List<String>>();
+        announced.clear();
         for (String peer : peers) {
             IpAddress vtep = node.vtepOf(peer);
+            announced.put(peer, vtep);
             if (vtep != null) {
                 vteps.put(peer, vtep);
                 claimants.computeIfAbsent(vtep, _ -> new ArrayList<>()).add(peer);

@@ -47,17 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>While all routes are direct, the agent only keeps them current, so that it can relay. Thread-safe.
  */
 public final class PathAgent {
-    /** The interval at which activity, liveness and the host's routes are polled while paths are needed. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
     /** The number of polls between two listings of the host's interfaces, which can be many. */
     private static final int POLLS_PER_LISTING = 10;
-
-    /** The polling interval while all routes are direct. */
-    private static final Duration IDLE_POLL_INTERVAL = POLL_INTERVAL.multipliedBy(POLLS_PER_LISTING);
-
-    /** The number of peers up to which each poll reads their liveness even if no route depends on it. */
-    private static final int FEW_PEERS = 32;
 
     /** What the agent needs from its node. Called on the agent's thread. */
     public interface Node {
@@ -117,10 +108,12 @@ public final class PathAgent {
     private boolean isReportStale;
     private boolean isAlarmSet;
     private long alarmNanos;
+    private long readNanos;
     private int polls;
 
     private volatile List<AnnouncedPeer> peers = List.of();
     private volatile Map<Long, String> names = Map.of();
+    private volatile boolean hasIndirectPeer;
     private volatile boolean isInputStale = true;
     private volatile Map<String, PathSnapshot> paths = Map.of();
     private volatile NatReport nat = new NatReport(NatReport.Type.UNKNOWN, List.of());
@@ -145,6 +138,7 @@ public final class PathAgent {
         this.nanoClock = nanoClock;
         this.finder = new PathFinder(name, random, new Effects(), nanoClock.getAsLong());
         this.publicKey = finder.publicKey();
+        this.readNanos = nanoClock.getAsLong();
         this.silentPaths = new SilentPaths(
                 (peer, timeout, result) -> finder.ping(peer, timeout, path -> result.accept(path.isPresent()), now()),
                 nanoClock);
@@ -167,6 +161,7 @@ public final class PathAgent {
         var byId = new HashMap<Long, String>();
         announced.forEach(peer -> byId.put(StandInAddress.of(peer.name()).low(), peer.name()));
         names = byId;
+        hasIndirectPeer = announced.stream().anyMatch(peer -> !peer.isDirect());
         peers = announced;
         refresh();
     }
@@ -263,11 +258,11 @@ public final class PathAgent {
     }
 
     private Duration pollInterval() {
-        return isIdle() ? IDLE_POLL_INTERVAL : POLL_INTERVAL;
-    }
-
-    private boolean isIdle() {
-        return !isEncrypting && node.routing() != null && !needsOtherAddresses();
+        boolean needsPaths = node.routing() == null
+                || hasIndirectRoute
+                || needsOtherAddresses()
+                || isEncrypting && !silent.isEmpty();
+        return PollSchedule.interval(peers.size(), needsPaths, isEncrypting);
     }
 
     private void poll() {
@@ -281,16 +276,14 @@ public final class PathAgent {
         } else if (isListingDue && needsOtherAddresses()) {
             updateSockets();
         }
-        // One frame from any peer starts the frequent polls for good, and reading the inputs visits every peer.
-        boolean isWatching = isEncrypting && (hasIndirectRoute || peers.size() <= FEW_PEERS || needsOtherAddresses());
-        if (isWatching || isListingDue || isIdle()) {
+        if (isEncrypting || isListingDue || !pollInterval().equals(PollSchedule.ACTIVE)) {
             isInputStale = true;
         }
-        isReportStale |= isWatching || isEncrypting && isListingDue;
+        isReportStale |= isEncrypting;
     }
 
     private boolean needsOtherAddresses() {
-        return node.isOutboundOnly() || peers.stream().anyMatch(peer -> !peer.isDirect());
+        return node.isOutboundOnly() || hasIndirectPeer;
     }
 
     private void updateSockets() {
@@ -307,7 +300,11 @@ public final class PathAgent {
         if (routing == null) {
             return;
         }
-        if (isInputStale) {
+        long nextRead = readNanos + PollSchedule.spacing(pollInterval()).toNanos();
+        if (isInputStale && now() - nextRead < 0) {
+            wakeAt(nextRead);
+        } else if (isInputStale) {
+            readNanos = now();
             isInputStale = false;
             readInputs(routing);
         }

@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -69,6 +70,11 @@ public final class ClusterMember implements AutoCloseable {
 
     private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** With more nodes than this, a burst of updates arrives in many small packets, and a pause combines them. */
+    private static final int FEW_NODES = 32;
+
+    private static final Duration BATCH_PAUSE = Duration.ofMillis(100);
+
     private final Gossip gossip;
     private final Table nodes;
     private final Table endpoints;
@@ -78,6 +84,11 @@ public final class ClusterMember implements AutoCloseable {
 
     /** The number of updates that have been queued, and that the node has not finished applying. */
     private final AtomicInteger undelivered = new AtomicInteger();
+
+    private volatile NodeRows nodeRows = new NodeRows(Set.of(), List.of());
+
+    /** The node table as a list, which several threads poll. */
+    private record NodeRows(Set<Row> snapshot, List<Row> list) {}
 
     /** A change to the gossip tables, queued for delivery to the node. */
     public sealed interface Update {
@@ -166,6 +177,9 @@ public final class ClusterMember implements AutoCloseable {
                 learn(batch, learn);
                 undelivered.addAndGet(-batch.size());
                 batch.clear();
+                if (updates.size() < MAX_BATCH && nodes.rows().size() > FEW_NODES) {
+                    Thread.sleep(BATCH_PAUSE);
+                }
             }
         } catch (InterruptedException e) {
             // interrupted by close(): exit the dispatcher thread
@@ -301,8 +315,15 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns the gossip table rows that hold the node records of all live nodes. */
+    @SuppressWarnings("ReferenceEquality") // A table returns the same snapshot until it changes.
     public List<Row> nodes() {
-        return List.copyOf(nodes.rows());
+        Set<Row> snapshot = nodes.rows();
+        NodeRows cached = nodeRows;
+        if (cached.snapshot() != snapshot) {
+            cached = new NodeRows(snapshot, List.copyOf(snapshot));
+            nodeRows = cached;
+        }
+        return cached.list();
     }
 
     /** Returns whether a member has left the cluster or is no longer in the member list. */

@@ -34,6 +34,11 @@ public final class PathProber implements ProbeStage.Prober {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
+    /** Reading and reporting the peers visits them all, so the ticks that do so are spaced by the nodes ÷ this number. */
+    private static final int NODES_PER_REPORT_TICK = 32;
+
+    private static final int MAX_REPORT_TICKS = 5;
+
     /** The cluster membership queries and data path operations that the prober needs. */
     public interface Node {
         /** Returns the gossip node table entries for all live nodes. */
@@ -87,6 +92,7 @@ public final class PathProber implements ProbeStage.Prober {
     private List<Row> seen = List.of();
     private boolean isComplete;
     private boolean isReportStale;
+    private long ticks;
     private @Nullable Node started;
     private Set<String> silent = Set.of();
     private final Pings pings = new Pings();
@@ -204,15 +210,23 @@ public final class PathProber implements ProbeStage.Prober {
             return;
         }
         long now = nanoClock.getAsLong();
-        updatePeers(current, node, now);
-        if (!isReportStale && !current.hasDueProbes(now)) {
-            return;
+        boolean visitsAll = ++ticks % Math.clamp(seen.size() / NODES_PER_REPORT_TICK, 1, MAX_REPORT_TICKS) == 0;
+        if (visitsAll) {
+            updatePeers(current, node, now);
         }
+        if (current.hasDueProbes(now)) {
+            isReportStale = true;
+            node.sendProbes(current.due(now, node::isAlive).stream()
+                    .map(this::clampSize)
+                    .toList());
+        }
+        if (isReportStale && visitsAll) {
+            report(current, node);
+        }
+    }
+
+    private void report(PeerPaths current, Node node) {
         isReportStale = false;
-        List<ProbeStage.Probe> probes = current.due(now, node::isAlive);
-        if (!probes.isEmpty()) {
-            node.sendProbes(probes.stream().map(this::clampSize).toList());
-        }
         current.sizes().forEach(known()::found);
         known = current.all();
         roundTrips = current.roundTrips();

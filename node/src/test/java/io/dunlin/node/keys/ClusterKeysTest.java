@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -518,5 +519,36 @@ class ClusterKeysTest {
         pass(TICK);
         assertThat(node("a").given).isEqualTo(before);
         assertThat(node("a").errors.snapshot()).isEmpty();
+    }
+
+    @Test
+    void aLargeClusterRotatesWithoutLosingAssociationsAndThenRarelyVisitsItsMembers() throws IOException {
+        start(IntStream.range('0', '0' + 64).mapToObj(Character::toString).toArray(String[]::new));
+        TestNode a = node("a");
+        Set<Spi> before = a.receivesBy();
+
+        a.keys.rotate();
+        for (int i = 0; i < A_MINUTE.dividedBy(TICK); i++) {
+            pass(TICK);
+            assertThat(a.sendsTo()).hasSize(63);
+        }
+        assertThat(a.receivesBy()).hasSize(63).doesNotContainAnyElementsOf(before);
+
+        a.memberQueries = 0;
+        pass(A_MINUTE);
+        assertThat(a.memberQueries).isBetween(14, 24);
+    }
+
+    @Test
+    void aSuspendedNodeStopsSendingAtItsNextPollUntilItsPeersConfirm() throws IOException {
+        start("a", "b");
+        nowNanos += A_MINUTE.toNanos();
+        wallMillis += A_MINUTE.toMillis();
+
+        node("a").thread.tick.run();
+        assertThat(node("a").sendsTo()).isEmpty();
+
+        pass(Duration.ofSeconds(1));
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
     }
 }
