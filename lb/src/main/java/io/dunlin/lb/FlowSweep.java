@@ -110,6 +110,9 @@ public final class FlowSweep {
                 shardCapacity = shard.capacity();
                 record = 0; // The shard was resized and its flows were rehashed, so restart the scan of this shard.
             }
+            if (shard.size() == 0) {
+                record = shardCapacity;
+            }
             int end = Math.min(record + CHUNK, shardCapacity);
             while (record < end && hasCapacity(batch)) {
                 if (FlowRecord.state(shard.records(), FlowShard.offset(record)) != FlowState.FREE) {

@@ -16,7 +16,8 @@ import java.util.Set;
  * The addresses and services that the managers have allocated to each node in one network. Nodes validate gossip
  * announcements against these allocations (docs/adr/0039).
  *
- * <p>The entries of n nodes are split into about √n content-addressed shards. A node sends the digests of the shards
+ * <p>The entries are split into content-addressed shards: about √n for n nodes with one address each, and up to
+ * twice the square root of all addresses if the nodes have many. A node sends the digests of the shards
  * that it already has, and receives only the missing shards.
  *
  * @param network the network's ID
@@ -97,7 +98,10 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * from the same input.
      */
     static NetworkAllocations of(String network, Collection<Entry> entries) {
-        int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(entries.size())));
+        int addresses =
+                entries.stream().mapToInt(entry -> entry.addresses().size()).sum();
+        int wanted = Math.min(entries.size(), 2 * (int) Math.sqrt(addresses) - (int) Math.sqrt(entries.size()));
+        int count = Integer.highestOneBit(Math.max(1, wanted));
         var parts = new ArrayList<List<Entry>>();
         for (int i = 0; i < count; i++) {
             parts.add(new ArrayList<>());

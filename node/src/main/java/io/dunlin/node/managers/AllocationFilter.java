@@ -65,13 +65,16 @@ final class AllocationFilter {
      *     whole row is rejected
      * @param rejection the reason why all or part of the row is rejected, or an empty string
      * @param service the service that the row defines, or null if it defines none
+     * @param isGranted whether the row stays admitted for as long as its node {@linkplain Allocations#retainsGrants
+     *     retains its grants}
      */
     private record Verdict(
             @Nullable Row admitted,
             String rejection,
-            @Nullable ServiceName service) {
+            @Nullable ServiceName service,
+            boolean isGranted) {
         Verdict(@Nullable Row admitted, String rejection) {
-            this(admitted, rejection, null);
+            this(admitted, rejection, null, false);
         }
     }
 
@@ -147,7 +150,12 @@ final class AllocationFilter {
                     }
                 }
             } else if (!latest.agreesOnEndpoints(allocations, source.owner())) {
-                affected.addAll(entries.values());
+                boolean retainsGrants = latest.retainsGrants(allocations, source.owner());
+                for (Entry entry : entries.values()) {
+                    if (!retainsGrants || !entry.verdict().isGranted()) {
+                        affected.add(entry);
+                    }
+                }
             }
         });
         return affected;
@@ -230,8 +238,12 @@ final class AllocationFilter {
     private Verdict check(Row row, ServiceRecord service) {
         var name = new ServiceName(service.vni(), service.spec().name());
         return allocations.mayDefine(row.owner(), service.vni(), service.spec())
-                ? new Verdict(row, "", name)
-                : new Verdict(null, "its service \"" + row.key() + "\" conflicts with the managers' allocations", name);
+                ? new Verdict(row, "", name, false)
+                : new Verdict(
+                        null,
+                        "its service \"" + row.key() + "\" conflicts with the managers' allocations",
+                        name,
+                        false);
     }
 
     private Verdict check(Row row, EndpointRecord endpoint) {
@@ -248,7 +260,9 @@ final class AllocationFilter {
                 .filter(service -> allocations.mayServe(row.owner(), endpoint.vni(), service))
                 .toList();
         if (allowed.size() == claimed.size()) {
-            return new Verdict(row, "");
+            boolean isGranted = claimed.stream()
+                    .allMatch(service -> allocations.grantsService(row.owner(), endpoint.vni(), service));
+            return new Verdict(row, "", null, isGranted);
         }
         // The address is allocated to the announcing node, so keep the endpoint reachable. Remove only its unauthorized
         // service memberships.

@@ -30,4 +30,20 @@ public interface Allocations {
     default boolean agreesOnService(Allocations earlier, Vni network, String service) {
         return false;
     }
+
+    /**
+     * Returns true only if {@link #mayServe} is true for a reason that new services and allocations cannot revoke. That
+     * is not so for a service that the managers do not know yet.
+     */
+    default boolean grantsService(String node, Vni network, String service) {
+        return false;
+    }
+
+    /**
+     * Returns true only if a node still has every address and every {@linkplain #grantsService granted service} that it
+     * has in an earlier snapshot.
+     */
+    default boolean retainsGrants(Allocations earlier, String node) {
+        return false;
+    }
 }

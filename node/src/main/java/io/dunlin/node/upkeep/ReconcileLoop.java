@@ -95,7 +95,8 @@ public final class ReconcileLoop implements AutoCloseable {
         private void run() {
             try {
                 Duration delay = Duration.ZERO;
-                while (!closed.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+                while (!delay.equals(ResourceReconciler.NEVER)
+                        && !closed.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
                     delay = reconcileOnce();
                 }
             } catch (InterruptedException e) {

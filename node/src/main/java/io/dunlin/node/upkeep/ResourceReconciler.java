@@ -8,10 +8,13 @@ import java.util.Optional;
  * it from one thread at a time.
  */
 public interface ResourceReconciler {
+    /** The delay that means that the resource needs no further pass. Its thread then exits. */
+    Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
+
     /**
      * Compares the actual state with the desired state and corrects any difference. May block.
      *
-     * @return the delay until the next pass
+     * @return the delay until the next pass, or {@link #NEVER}
      * @throws RuntimeException if the failure is permanent
      */
     Duration reconcile();

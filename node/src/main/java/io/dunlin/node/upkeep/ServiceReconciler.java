@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a service as soon as its virtual IPs can be allocated. */
 public final class ServiceReconciler implements ResourceReconciler {
-    private static final Duration IDLE_INTERVAL = Duration.ofHours(1);
-
     private final String name;
     private final Retries retries;
     private final Consumer<String> log;
@@ -31,7 +29,7 @@ public final class ServiceReconciler implements ResourceReconciler {
         if (offered == null) {
             offered = retries.attempt();
         }
-        return offered == null ? retries.backoff() : IDLE_INTERVAL;
+        return offered == null ? retries.backoff() : NEVER;
     }
 
     @Override

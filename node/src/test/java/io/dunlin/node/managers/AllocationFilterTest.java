@@ -55,6 +55,11 @@ class AllocationFilterTest {
         }
 
         @Override
+        public boolean retainsGrants(Allocations earlier, String node) {
+            return earlier instanceof Allocated that && owners.equals(that.owners);
+        }
+
+        @Override
         public boolean mayDefine(String node, Vni network, ServiceSpec service) {
             return false;
         }
@@ -193,5 +198,17 @@ class AllocationFilterTest {
         assertThat(known().getFirst().endpoint().services()).containsExactly("api");
         allocateTo("a", "api", "shop");
         assertThat(known().getFirst().endpoint()).isEqualTo(endpoint);
+    }
+
+    @Test
+    void aServiceThatWasOnlyToleratedIsCheckedAgainEvenIfTheNodeHasLostNothing() {
+        allocateTo("a", "shop");
+        var endpoint = new EndpointRecord(VNI, 0, List.of(ADDRESS), ServiceRole.of("shop", 1), List.of(), "");
+        hear(new RowChange.Added(row("a", 1, endpoint)));
+        assertThat(known().getFirst().endpoint().services()).containsExactly("shop");
+
+        allocateTo("a");
+
+        assertThat(known().getFirst().endpoint().services()).isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,5 +102,20 @@ class ReconcileLoopTest {
         assertThatCode(hasBegun::await).doesNotThrowAnyException();
         upkeep.close();
         assertThat(lines).containsExactly("service web waits: java.lang.InterruptedException");
+    }
+
+    @Test
+    void aServiceNeedsNoThreadOnceItExistsAndCanStillBeRemoved() throws InterruptedException {
+        var thread = new CompletableFuture<Thread>();
+        ServiceReconciler web = service(() -> {
+            thread.complete(Thread.currentThread());
+            return () -> {};
+        });
+        try (var upkeep = new ReconcileLoop()) {
+            var _ = upkeep.register(web, "web");
+            thread.join().join();
+            upkeep.unregister(List.of(web));
+        }
+        assertThat(lines).contains("service web is removed");
     }
 }

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,20 @@ final class SwarmAllocations implements Allocations {
                     && nodes.get(node) == earlier.nodes.get(node)
                     && (entry.isAttachable() || services == earlier.services);
         }
+
+        @SuppressWarnings("ReferenceEquality")
+        boolean retainsGrants(@Nullable Network earlier, String node) {
+            if (earlier == null || entry.isAttachable() != earlier.entry.isAttachable()) {
+                return false;
+            }
+            Node now = nodes.get(node);
+            Node before = earlier.nodes.get(node);
+            return now == before
+                    || before == null
+                    || now != null
+                            && now.addresses.containsAll(before.addresses)
+                            && now.services.containsAll(before.services);
+        }
     }
 
     /** No allocations, as before the first assignments. All announcements are allowed. */
@@ -122,10 +137,19 @@ final class SwarmAllocations implements Allocations {
 
     @Override
     public boolean agreesOnEndpoints(Allocations earlier, String node) {
+        return inAllNetworks(earlier, (now, before) -> now.agreesOnEndpoints(before, node));
+    }
+
+    @Override
+    public boolean retainsGrants(Allocations earlier, String node) {
+        return inAllNetworks(earlier, (now, before) -> now.retainsGrants(before, node));
+    }
+
+    private boolean inAllNetworks(Allocations earlier, BiPredicate<Network, @Nullable Network> test) {
         return earlier instanceof SwarmAllocations that
                 && byVni.size() == that.byVni.size()
                 && byVni.entrySet().stream()
-                        .allMatch(each -> each.getValue().agreesOnEndpoints(that.byVni.get(each.getKey()), node));
+                        .allMatch(each -> test.test(each.getValue(), that.byVni.get(each.getKey())));
     }
 
     @Override
@@ -163,9 +187,14 @@ final class SwarmAllocations implements Allocations {
     @Override
     public boolean mayServe(String node, Vni vni, String service) {
         Network network = byVni.get(vni.value());
-        if (network == null
-                || network.entry.isAttachable()
-                || !network.services.specs.containsKey(lowerCase(service))) {
+        return grantsService(node, vni, service)
+                || network != null && !network.services.specs.containsKey(lowerCase(service));
+    }
+
+    @Override
+    public boolean grantsService(String node, Vni vni, String service) {
+        Network network = byVni.get(vni.value());
+        if (network == null || network.entry.isAttachable()) {
             return true;
         }
         Node allocated = network.nodes.get(node);

@@ -10,13 +10,16 @@ import io.dunlin.node.reconcile.OfferedService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +82,8 @@ public final class SwarmServices implements AutoCloseable {
 
     private void apply(Assignments assignments) {
         NodeView view = assignments.view();
-        if (view.equals(applied)) {
+        if (applied != null && hasSameEffect(applied, view)) {
+            applied = view;
             return;
         }
         applied = null;
@@ -95,6 +99,21 @@ public final class SwarmServices implements AutoCloseable {
                 failures.raise(APPLY_FAILED, e);
             }
         }
+    }
+
+    /**
+     * Returns whether a view differs only by tasks, or by further endpoints in networks that had some. After any other
+     * change of its endpoints, the node may have joined a network that lacks its services.
+     */
+    private static boolean hasSameEffect(NodeView before, NodeView after) {
+        return after.services().equals(before.services())
+                && after.networks().equals(before.networks())
+                && new HashSet<>(after.endpoints()).containsAll(before.endpoints())
+                && attachedNetworks(after).equals(attachedNetworks(before));
+    }
+
+    private static Set<String> attachedNetworks(NodeView view) {
+        return view.endpoints().stream().map(NodeView.Endpoint::network).collect(Collectors.toSet());
     }
 
     /**

@@ -140,4 +140,24 @@ class SwarmAllocationsTest {
                     .isFalse();
         }
     }
+
+    @Test
+    void grantsAreRetainedUntilAnAddressOrATaskIsTakenAway() throws IOException {
+        Allocations first = allocations();
+        apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
+        Allocations grown = allocations();
+        assertThat(grown.retainsGrants(first, "worker")).isTrue();
+        assertThat(grown.retainsGrants(SwarmAllocations.NONE, "worker")).isFalse();
+        assertThat(grown.grantsService("worker", VNI, "web")).isTrue();
+        assertThat(grown.mayServe("worker", VNI, "unmanaged")).isTrue();
+        assertThat(grown.grantsService("worker", VNI, "unmanaged")).isFalse();
+
+        apply(new Command.PlanTasks(1, List.of(), List.of("t")));
+        apply(new Command.ReportTasks(worker.node(), List.of(new TaskReport("t", TaskPhase.ENDED, ""))));
+        Allocations shrunk = allocations();
+        assertThat(shrunk.retainsGrants(grown, "worker")).isFalse();
+
+        apply(new Command.Detach("n", worker.node(), "ingress-worker"));
+        assertThat(allocations().retainsGrants(shrunk, "worker")).isFalse();
+    }
 }

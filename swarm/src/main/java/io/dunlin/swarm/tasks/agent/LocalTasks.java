@@ -58,6 +58,10 @@ final class LocalTasks {
 
         ServicePorts ports = ServicePorts.NONE;
 
+        /** The entry from which the ports were parsed. */
+        @Nullable
+        ServiceEntry service;
+
         /** Whether the task's supervisor has ended without confirming that the task has stopped. */
         volatile boolean isAbandoned;
 
@@ -72,6 +76,13 @@ final class LocalTasks {
 
         Local(Origin origin) {
             this.origin = origin;
+        }
+
+        void readPorts(ServiceEntry latest) {
+            if (!latest.equals(service)) {
+                ports = ServicePorts.of(latest);
+                service = latest;
+            }
         }
 
         boolean isSupervised() {
@@ -224,7 +235,7 @@ final class LocalTasks {
     /** Returns the current ports of a task's service. If they cannot be read, the task keeps the previous ones. */
     private static ServicePorts ports(Round round, NodeView.Task task, Local local) {
         try {
-            local.ports = round.serviceOf(task).map(ServicePorts::of).orElse(local.ports);
+            round.serviceOf(task).ifPresent(local::readPorts);
         } catch (IllegalStateException _) {
             // The network agent reports a service whose settings cannot be read.
         }
@@ -240,7 +251,7 @@ final class LocalTasks {
             Assignment assignment =
                     Assignment.of(round.view(), task, service.get(), local.origin, member.node(), round.host());
             TaskRunner runner = requireRunner(assignment, local);
-            local.ports = ServicePorts.of(service.get());
+            local.readPorts(service.get());
             var added = new TaskSupervisor(assignment, runner, new SecretCache(member), reports, environment, () -> {
                 local.isAbandoned = true;
                 onChanged.run();
