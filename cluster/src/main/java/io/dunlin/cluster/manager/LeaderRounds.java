@@ -14,13 +14,16 @@ public final class LeaderRounds implements AutoCloseable {
     /** The idle time of a loop that has no deadline of its own. */
     public static final Duration UNTIL_EVENT = RoundTimer.RESYNC_INTERVAL;
 
+    /** The longest sleep on a worker, which has no work until its assignments report a promotion. */
+    static final Duration WORKER_RESYNC_INTERVAL = Duration.ofMinutes(5);
+
     private final ClusterMember member;
     private final RoundTimer timer;
     private final Runnable onChange;
     private final Consumer<Assignments> onAssignments;
 
-    // The following fields are guarded by this.
-    private @Nullable StateListeners replica;
+    // The following fields are modified only while holding this object's monitor.
+    private volatile @Nullable StateListeners replica;
     private boolean isListening;
     private boolean isClosed;
 
@@ -28,7 +31,11 @@ public final class LeaderRounds implements AutoCloseable {
         this.member = member;
         this.timer = new RoundTimer(host);
         this.onChange = timer::wake;
-        this.onAssignments = _ -> onChange.run();
+        this.onAssignments = assignments -> {
+            if (assignments.view().raftId() > 0 || isSubscribed()) {
+                timer.wake();
+            }
+        };
     }
 
     /** Reports an event of the loop's own, which causes another round. */
@@ -44,7 +51,12 @@ public final class LeaderRounds implements AutoCloseable {
      * @throws InterruptedIOException if the thread is interrupted or this object is closed
      */
     public void await(Duration interval, Duration idleFor) throws InterruptedIOException {
-        timer.await(interval, subscribe() ? idleFor : Duration.ZERO);
+        boolean getsEvents = subscribe();
+        if (getsEvents && idleFor.equals(UNTIL_EVENT) && member.manager().isEmpty()) {
+            timer.awaitEvent(interval, WORKER_RESYNC_INTERVAL);
+        } else {
+            timer.await(interval, getsEvents ? idleFor : Duration.ZERO);
+        }
     }
 
     /** Follows the node's current manager. Returns whether every change since the last round will raise an event. */
@@ -70,6 +82,10 @@ public final class LeaderRounds implements AutoCloseable {
         replica = current;
         current.addObserver(onChange);
         return false;
+    }
+
+    private boolean isSubscribed() {
+        return replica != null;
     }
 
     private void unsubscribe() {

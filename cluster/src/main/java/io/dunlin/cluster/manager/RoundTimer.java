@@ -33,8 +33,13 @@ final class RoundTimer {
      * @throws InterruptedIOException if the thread is interrupted or the timer is closed
      */
     void await(Duration interval, Duration idleFor) throws InterruptedIOException {
+        awaitEvent(interval, idleFor.compareTo(RESYNC_INTERVAL) < 0 ? idleFor : RESYNC_INTERVAL);
+    }
+
+    /** Waits for the interval, and then for an event. The timeout covers both. */
+    void awaitEvent(Duration interval, Duration timeout) throws InterruptedIOException {
         host.pause(interval);
-        Duration rest = (idleFor.compareTo(RESYNC_INTERVAL) < 0 ? idleFor : RESYNC_INTERVAL).minus(interval);
+        Duration rest = timeout.minus(interval);
         try {
             wakeup.requireOpen();
             if (rest.isPositive()) {

@@ -71,9 +71,11 @@ class LeaderRoundsTest {
     @Test
     void aWorkerSleepsThroughStateChangesUntilItIsPromoted() throws IOException {
         MemoryClusterMember worker = join("b", Role.WORKER);
-        LeaderRounds rounds = idle(worker);
+        var rounds = new LeaderRounds(worker, host);
+        assertThat(sleep(rounds, LeaderRounds.UNTIL_EVENT)).isEqualTo(LeaderRounds.WORKER_RESYNC_INTERVAL);
         Manager.require(leader.change(new Command.CreateNetwork(NetworkEntry.of("one", "one"))));
-        assertThat(sleep(rounds, LeaderRounds.UNTIL_EVENT)).isEqualTo(LeaderRounds.UNTIL_EVENT);
+        assertThat(sleep(rounds, LeaderRounds.UNTIL_EVENT)).isEqualTo(LeaderRounds.WORKER_RESYNC_INTERVAL);
+
         Manager.require(leader.change(new Command.SetRole(worker.node(), Role.MANAGER)));
         assertThat(sleep(rounds, LeaderRounds.UNTIL_EVENT)).isEqualTo(INTERVAL);
     }

@@ -185,7 +185,8 @@ public final class NodeSupervisor implements AutoCloseable {
 
     private void checkAddress(String device) throws InterruptedException {
         IpAddress before = Objects.requireNonNull(plan.node().dataPath());
-        if (InterfaceAddress.find(device).isEmpty() || InterfaceAddress.has(device, before) && !isDown) {
+        if (InterfaceAddress.has(device, before) && !isDown
+                || InterfaceAddress.find(device).isEmpty()) {
             return;
         }
         if (!isDown && running.node().paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
