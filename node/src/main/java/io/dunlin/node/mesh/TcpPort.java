@@ -221,10 +221,16 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
     }
 
     private void connectLater(Request request, Duration pause) throws IOException {
+        int memory = WaitingClient.MEMORY + request.prefix().length;
         var waiting = new WaitingClient(request.client(), clients::remove);
         request.client().watch(0, waiting);
+        if (!context.budget().tryReserve(memory)) {
+            request.client().reset();
+            return;
+        }
         clients.add(waiting);
         loop.schedule(pause, () -> {
+            context.budget().release(memory); // This timer holds the request even if the client has been closed.
             try {
                 if (clients.remove(waiting)) {
                     connect(request, pause.multipliedBy(2));

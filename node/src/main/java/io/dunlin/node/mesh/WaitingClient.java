@@ -11,6 +11,9 @@ import java.util.function.Consumer;
  * @param onClosed called if the port closes the client while it waits
  */
 record WaitingClient(ClientSocket client, Consumer<EventLoop.Handler> onClosed) implements EventLoop.Handler {
+    /** The estimated heap memory of a waiting client, its socket and its timer, in bytes. */
+    static final int MEMORY = 1024;
+
     @Override
     public void ready() {}
 

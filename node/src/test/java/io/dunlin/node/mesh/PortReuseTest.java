@@ -44,6 +44,7 @@ class PortReuseTest {
     private final Queue<Runnable> pauses = new ConcurrentLinkedQueue<>();
     private HostSockets sockets;
     private TcpConnection earlier;
+    private HostPort port;
     private Socket client;
 
     @BeforeEach
@@ -52,7 +53,7 @@ class PortReuseTest {
         earlier = endpoint.connectAs(new InetSocketAddress(CLIENT.toInetAddress(), 4000), TARGET)
                 .orElseThrow();
         var options = new PortOptions(PortOptions.Proxy.NONE, false, List.of(Cidr.parse("127.0.0.0/8")));
-        HostPort port = HostPort.tcp(
+        port = HostPort.tcp(
                 withManualPauses(), endpoint, new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, 80, true, options));
         sockets.call(() -> {
             port.open();
@@ -117,5 +118,22 @@ class PortReuseTest {
 
         assertThat(sources()).containsExactlyInAnyOrder(CLIENT, INGRESS);
         assertThat(pauses).isEmpty();
+    }
+
+    @Test
+    void aWaitingClientIsChargedToTheMemoryBudgetUntilItsWaitEnds() throws IOException {
+        ingress.withTcp(_ -> {
+            earlier.abort();
+            return true;
+        });
+        assertThat(sockets.call(ingress.budget()::used)).isEqualTo(WaitingClient.MEMORY);
+
+        sockets.call(() -> {
+            port.closeClients();
+            return true;
+        });
+        endPause();
+
+        assertThat(ingress.budget().used()).isZero();
     }
 }

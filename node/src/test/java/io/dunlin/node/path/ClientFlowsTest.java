@@ -162,4 +162,16 @@ class ClientFlowsTest {
                 .as("the others were forgotten")
                 .isTrue();
     }
+
+    @Test
+    void anotherNodeCannotTakeOverAnSctpHandshake() {
+        ClientKey association = client(1, IpProtocol.SCTP);
+        assertThat(flows.fromClient(association, ONE, SYN, 0)).isTrue();
+        assertThat(flows.toClient(association, TcpHeader.FLAG_RST, 0))
+                .as("INIT ACK")
+                .isEqualTo(ONE);
+
+        assertThat(flows.fromClient(association, OTHER, SYN, 1)).isFalse();
+        assertThat(flows.routeOf(association, 1)).isEqualTo(ONE);
+    }
 }
