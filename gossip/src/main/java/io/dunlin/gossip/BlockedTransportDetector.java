@@ -78,6 +78,11 @@ final class BlockedTransportDetector {
         }
     }
 
+    /** Forgets the failures from before a member joined, because it was probably not running then. */
+    void joined(InetSocketAddress address) {
+        streamSucceeded(address);
+    }
+
     void streamSucceeded(InetSocketAddress address) {
         FailureHistory member = members.get(address);
         if (member != null) {

@@ -62,6 +62,7 @@ final class Protocol {
     private final ProbeRelay relay;
     private final Gossiper gossiper;
     private final PushPuller pushPuller;
+    private final BlockedTransportDetector blockedTransports;
     private final Rejoin rejoin;
     private final LayerMembership membership;
     private final LocalMeta meta;
@@ -106,7 +107,7 @@ final class Protocol {
                 routing);
         this.meta = new LocalMeta(roster, keys, config.meta());
         this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops);
-        var blockedTransports = new BlockedTransportDetector(observer);
+        this.blockedTransports = new BlockedTransportDetector(observer);
         var streamPings = new StreamPings(transport, streams, choice, roster);
         this.conflicts = new ConflictResolver(
                 profile, this.clock, table, roster, health, acks, pauses, sender, streamPings, drops);
@@ -161,6 +162,7 @@ final class Protocol {
 
         @Override
         public void joined(Member member) {
+            blockedTransports.joined(member.address());
             rejoin.joined(member);
             clock.run(() -> layer.joined(member));
             clock.run(() -> observer.joined(member));

@@ -65,4 +65,14 @@ class BlockedTransportDetectorTest {
         }
         assertThat(reported).containsExactly("UDP", "UDP");
     }
+
+    @Test
+    void failuresOfSeveralRestartsDoNotAddUp() {
+        for (int i = 0; i < 5; i++) {
+            watch.streamFailed(PEER);
+            watch.joined(PEER);
+            watch.ackedOverUdp(PEER);
+        }
+        assertThat(reported).isEmpty();
+    }
 }
