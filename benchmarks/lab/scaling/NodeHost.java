@@ -20,18 +20,23 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Hosts embedded swarm nodes for {@code benchmarks/lab/scale}, each on its own loopback address. Reads one command per
@@ -42,9 +47,10 @@ public final class NodeHost {
     private static final String NETWORK = "lab";
     private static final String TASK_KIND = "java";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Path directory;
+    private final SharedLog log = SharedLog.install();
     private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
     private final AtomicInteger taskStarts = new AtomicInteger();
     private final List<Endpoint> attached = new ArrayList<>();
@@ -68,8 +74,8 @@ public final class NodeHost {
 
         /** Returns whether the node knows that many nodes, and has a key for each of the others. */
         boolean isConnectedTo(int size) {
-            return member.overlay().cluster().orElseThrow().nodes() >= size - 1
-                    && keys().peers() >= size - 1;
+            return keys().peers() >= size - 1
+                    && member.overlay().cluster().orElseThrow().nodes() >= size - 1;
         }
     }
 
@@ -95,7 +101,7 @@ public final class NodeHost {
         return switch (words[0]) {
             case "init" -> init();
             case "token" -> first().member.joinToken(SwarmRole.valueOf(words[1]));
-            case "join" -> join(Integer.parseInt(words[1]), words[2]);
+            case "join" -> joinAll(Integer.parseInt(words[1]), Integer.parseInt(words[2]), words[3]);
             case "connected" -> count(node -> node.isConnectedTo(Integer.parseInt(words[1])));
             case "heap" -> liveHeap();
             case "attach" -> attach(Integer.parseInt(words[1]), words[2]);
@@ -105,7 +111,8 @@ public final class NodeHost {
             case "running" -> runningTasks();
             case "offering" -> swarm().services().getLast().nodes().size();
             case "starts" -> taskStarts.get();
-            case "complete" -> count(node -> hasBackends(node, Integer.parseInt(words[1]), Integer.parseInt(words[2])));
+            case "complete" -> countComplete(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            case "key-due" -> first().keys().due();
             case "rotate" -> rotateKeys();
             case "await-epoch" -> await(node -> hasRotated(node.keys(), Long.parseLong(words[1])));
             case "voters" -> swarm().members().stream().filter(SwarmMember::isReachable).count();
@@ -134,7 +141,7 @@ public final class NodeHost {
                 .workers(1);
         return SwarmConfig.of(node, directory.resolve(name))
                 .listen(address(number))
-                .news(line -> System.err.println(LocalTime.now() + " " + name + ": " + line));
+                .news(line -> log.add(name + ": " + line));
     }
 
     private int init() throws IOException {
@@ -143,6 +150,18 @@ public final class NodeHost {
                 .createNetwork(
                         SwarmNetworkSpec.named(NETWORK).subnet("10.57.0.0/16").encrypted());
         return add(0, member);
+    }
+
+    private int joinAll(int first, int count, String token) throws InterruptedException, ExecutionException {
+        try (var threads = Executors.newFixedThreadPool(count)) {
+            List<Future<Integer>> joins = IntStream.range(first, first + count)
+                    .mapToObj(number -> threads.submit(() -> join(number, token)))
+                    .toList();
+            for (Future<Integer> join : joins) {
+                join.get();
+            }
+        }
+        return count;
     }
 
     /** Starts a node. The first three nodes are the managers, which run no tasks. */
@@ -160,7 +179,11 @@ public final class NodeHost {
 
     private static long liveHeap() {
         System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        // The current usage would include the allocation buffers that threads have taken since the collection.
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     /** Attaches an endpoint, and returns the time before the node asked the managers for its address. */
@@ -187,13 +210,23 @@ public final class NodeHost {
                 .count();
     }
 
-    private static boolean hasBackends(Node node, int services, int replicas) {
+    /** Counts the nodes that resolve all tasks, and logs what one of the others lacks. */
+    private int countComplete(int services, int replicas) {
+        List<String> gaps = nodes.values().stream()
+                .flatMap(node -> findGap(node, services, replicas).stream())
+                .toList();
+        gaps.stream().limit(1).forEach(log::add);
+        return nodes.size() - gaps.size();
+    }
+
+    private static Optional<String> findGap(Node node, int services, int replicas) {
         for (int i = services - 1; i >= 0; i--) {
-            if (node.addressCount("tasks.s" + i) != replicas) {
-                return false;
+            int count = node.addressCount("tasks.s" + i);
+            if (count != replicas) {
+                return Optional.of(node.member.overlay().name() + " resolves " + count + " tasks of service s" + i);
             }
         }
-        return true;
+        return Optional.empty();
     }
 
     /** Starts a key rotation, and returns the epoch that it replaces. */
