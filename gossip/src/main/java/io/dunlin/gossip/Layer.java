@@ -74,6 +74,9 @@ interface Layer {
          */
         List<Member> members();
 
+        /** Returns the size of {@link #members}, in constant time. */
+        int size();
+
         /** Returns the alive or suspect member with the given name, or null if there is none. */
         @Nullable
         Member member(String name);

@@ -71,6 +71,11 @@ final class LayerMembership implements Layer.Membership {
     }
 
     @Override
+    public int size() {
+        return table.live();
+    }
+
+    @Override
     public @Nullable Member member(String name) {
         NodeState state = table.get(name);
         return state != null && MemberTable.isLive(state) ? MemberTable.member(state) : null;

@@ -120,6 +120,8 @@ final class RowFetch {
             suspendedUntil.remove(digest.owner());
         }
         PendingFetch want = pending.get(digest.owner());
+        // A regular round may have found the same rows missing, and left time for gossip that will not come.
+        boolean endsGrace = want != null && announced && !want.announced && peers.isSmallCluster();
         if (want == null) {
             want = new PendingFetch();
             want.notBefore = now + peers.jitter(grace.toNanos());
@@ -136,7 +138,7 @@ final class RowFetch {
             want.sources.add(source);
         }
         want.announced |= announced;
-        if (now - hurryUntil < 0 && want.tries == 0) {
+        if ((endsGrace || now - hurryUntil < 0) && want.tries == 0) {
             want.notBefore = now;
             requestAtOnce();
         } else {

@@ -42,6 +42,12 @@ final class RowGossip {
     /** The rate limit for immediate pushes, in packets per second. {@link #EAGER_BURST} is the burst size. */
     private static final int EAGER_RATE = 150;
 
+    /**
+     * The rate limit in a large cluster, whose bursts last longer. An immediate push takes a packet per update, whereas
+     * gossip rounds and fetches carry many updates at once.
+     */
+    private static final int LARGE_EAGER_RATE = 30;
+
     private static final int EAGER_BURST = 60;
 
     private static final int QUEUE_CAPACITY = 1024;
@@ -171,7 +177,8 @@ final class RowGossip {
     /** Pushes a message immediately to a few random members, and returns the number of members it was sent to. */
     private int pushEagerly(byte[] message) {
         long now = peers.nanoTime();
-        long earned = (now - eagerSince) * EAGER_RATE / Duration.ofSeconds(1).toNanos();
+        int rate = peers.isSmallCluster() ? EAGER_RATE : LARGE_EAGER_RATE;
+        long earned = (now - eagerSince) * rate / Duration.ofSeconds(1).toNanos();
         if (earned > 0) {
             eagerTokens = Math.min(EAGER_BURST, eagerTokens + earned);
             eagerSince = now;
@@ -192,15 +199,15 @@ final class RowGossip {
 
     /**
      * Fills a packet with queued row updates, for {@link Layer#gossip}. Locally originated messages go first, but a
-     * third of the space is reserved for relayed updates if any are queued.
+     * third of the space is reserved for relayed updates if any are queued. Returns the space that is left.
      */
-    void fill(int overhead, int space, Consumer<byte[]> out) {
+    int fill(int overhead, int space, Consumer<byte[]> out) {
         // In a large cluster, use half of the membership retransmit limit. Anti-entropy repairs any gaps within a
         // second or two.
         int limit = Math.max(2 * EAGER_FANOUT, peers.retransmitLimit() / 2);
         long now = peers.nanoTime();
         int others = relayed.isEmpty() ? 0 : space / 3;
         int left = own.take(overhead, space - others, limit, now, out) + others;
-        relayed.take(overhead, left, limit, now, out);
+        return relayed.take(overhead, left, limit, now, out);
     }
 }

@@ -36,9 +36,6 @@ final class TableLayer implements Layer {
      */
     private static final Duration MIN_GENERATION_INTERVAL = Duration.ofSeconds(1);
 
-    /** The size up to which all members may compare their tables with a new member at once, without flooding it. */
-    private static final int SMALL_CLUSTER = 32;
-
     private final String localName;
     private final Clock clock;
     private final RandomGenerator random;
@@ -53,13 +50,7 @@ final class TableLayer implements Layer {
     private long generationStartNanos;
 
     /** The components that communicate with peers, created by {@link #start}. */
-    private record Running(
-            Membership membership,
-            TablePeers peers,
-            RowGossip gossip,
-            RowFetch fetch,
-            TableSync sync,
-            RowServer server) {}
+    private record Running(TablePeers peers, RowGossip gossip, RowFetch fetch, TableSync sync, RowServer server) {}
 
     TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
         int bytes = TableCodec.utf8Length(localName);
@@ -172,7 +163,7 @@ final class TableLayer implements Layer {
                 }
             }
         });
-        running = new Running(membership, peers, gossip, fetch, sync, new RowServer(peers, store));
+        running = new Running(peers, gossip, fetch, sync, new RowServer(peers, store));
         generationStartNanos = clock.nanoTime();
         // Announce the new generation, so that peers discard the rows that this member wrote before it restarted.
         gossip.localChanged();
@@ -261,7 +252,8 @@ final class TableLayer implements Layer {
     @Override
     public void gossip(@Nullable String to, int overhead, int space, Consumer<byte[]> out) {
         if (to != null && running().peers.supportsTables(to)) {
-            running().gossip.fill(overhead, space, out);
+            int left = running().gossip.fill(overhead, space, out);
+            running().sync.piggyback(left - overhead, out);
         }
     }
 
@@ -292,8 +284,7 @@ final class TableLayer implements Layer {
         store.joined(member.name());
         running().sync.compareSoon();
         // An outbound-only node is often a program that a person has just started, and is waiting for.
-        if (NodeIds.isStandIn(member.address())
-                && running().membership.members().size() <= SMALL_CLUSTER) {
+        if (NodeIds.isStandIn(member.address()) && running().peers.isSmallCluster()) {
             compareWith(member.name());
         }
     }

@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage;
+import io.dunlin.gossip.transport.Clock;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ final class TablePeers {
      */
     private static final int TRIES = 16;
 
+    /** The size up to which all members may react to an event at once, without flooding each other. */
+    private static final int SMALL_CLUSTER = 32;
+
     private final Layer.Membership membership;
     private final TableStore store;
     private final RandomGenerator random;
@@ -29,6 +33,10 @@ final class TablePeers {
 
     String localName() {
         return membership.localName();
+    }
+
+    Clock clock() {
+        return membership.clock();
     }
 
     long nanoTime() {
@@ -59,6 +67,10 @@ final class TablePeers {
 
     int retransmitLimit() {
         return membership.retransmitLimit();
+    }
+
+    boolean isSmallCluster() {
+        return membership.size() <= SMALL_CLUSTER;
     }
 
     boolean isMember(String name) {

@@ -7,6 +7,7 @@ import io.dunlin.gossip.table.TableMessage;
 import io.dunlin.gossip.table.TableMessage.Buckets;
 import io.dunlin.gossip.table.TableMessage.Digests;
 import io.dunlin.gossip.table.TableMessage.Summary;
+import io.dunlin.gossip.transport.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Anti-entropy for the replicated tables. Members are assigned to 64 buckets by name, and each bucket has a hash over
@@ -24,6 +26,14 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TableSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /**
+     * The time after a round from which the next summary is piggybacked on any packet, and the time at which it gets a
+     * packet of its own. A probe falls between them, so an idle member needs no extra packet or wake-up.
+     */
+    private static final Duration PIGGYBACK_AFTER = Duration.ofMillis(900);
+
+    private static final Duration SEND_AFTER = Duration.ofMillis(1200);
 
     /**
      * The delay between a member's join and the extra anti-entropy round that it triggers. After a join, peers may have
@@ -51,6 +61,8 @@ final class TableSync {
     private final RowFetch fetch;
     private final Listener listener;
     private boolean soon;
+    private long roundNanos;
+    private Clock.Timer nextRound;
 
     /** The pending results of {@link #synchronize}, by member. */
     private final Map<String, CompletableFuture<Boolean>> comparisons = new HashMap<>();
@@ -81,7 +93,26 @@ final class TableSync {
         this.store = store;
         this.fetch = fetch;
         this.listener = listener;
-        peers.schedule(INTERVAL.toNanos(), this::compareRegularly);
+        this.roundNanos = peers.nanoTime();
+        this.nextRound = peers.clock().schedule(peers.jitter(INTERVAL.toNanos()), this::compareRegularly);
+    }
+
+    /** Adds the summary to an outgoing packet, if a round is due and the summary fits into that many bytes. */
+    void piggyback(int space, Consumer<byte[]> out) {
+        if (peers.nanoTime() - roundNanos < PIGGYBACK_AFTER.toNanos() || fetch.isBusy()) {
+            return;
+        }
+        byte[] summary = TableCodec.encode(new Summary(peers.localName(), store.summary()));
+        if (summary.length <= space) {
+            out.accept(summary);
+            nextRound.cancel();
+            endRound(SEND_AFTER.toNanos());
+        }
+    }
+
+    private void endRound(long delayNanos) {
+        roundNanos = peers.nanoTime();
+        nextRound = peers.clock().schedule(delayNanos, this::compareRegularly);
     }
 
     private void compareRegularly() {
@@ -91,7 +122,7 @@ final class TableSync {
                 compare();
             }
         } finally { // reschedule even after a failure
-            peers.schedule(INTERVAL.toNanos(), this::compareRegularly);
+            endRound(peers.jitter(INTERVAL.toNanos()));
         }
     }
 

@@ -309,6 +309,11 @@ final class TableCluster {
         }
 
         @Override
+        public int size() {
+            return view.size();
+        }
+
+        @Override
         public @Nullable Member member(String wanted) {
             return view.get(wanted);
         }
