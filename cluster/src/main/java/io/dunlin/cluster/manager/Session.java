@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Sends a worker's RPCs to one of the managers, and fails over to another manager on error. Thread-safe. */
 final class Session implements Closeable {
@@ -63,24 +64,52 @@ final class Session implements Closeable {
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     Outcome change(Command command) throws IOException {
-        Request request = requests.next(command);
-        byte[] payload = new ByteWriter()
-                .constant(RpcMethod.DECIDE)
-                .byteArray(request.toBytes())
-                .toBytes();
-        try {
-            return Outcome.read(call(payload, commitTimeout));
-        } finally {
-            requests.complete(request);
+        // One thread sends all reports. Behind hundreds of address requests, they would make the node look lost.
+        boolean isReport = command instanceof Command.ReportTasks || command instanceof Command.ReportCapacity;
+        try (var change = new Change(command)) {
+            return Outcome.read(retry(commitTimeout, isReport ? change : () -> limiter.run(commitTimeout, change)));
+        }
+    }
+
+    /** A command that gets its sequence number with its first attempt, because managers limit the numbers in flight. */
+    private final class Change implements CallLimiter.Call<ByteReader>, AutoCloseable {
+        private final Command command;
+        private @Nullable Request request;
+
+        Change(Command command) {
+            this.command = command;
+        }
+
+        @Override
+        public ByteReader run() throws IOException {
+            if (request == null) {
+                request = requests.next(command);
+            }
+            byte[] payload = new ByteWriter()
+                    .constant(RpcMethod.DECIDE)
+                    .byteArray(request.toBytes())
+                    .toBytes();
+            return callOnce(payload, commitTimeout);
+        }
+
+        @Override
+        public void close() {
+            if (request != null) {
+                requests.complete(request);
+            }
         }
     }
 
     /** Tries the managers repeatedly, until one responds or the timeout expires. */
     ByteReader call(byte[] payload, Duration timeout) throws IOException {
+        return retry(timeout, () -> limiter.run(timeout, () -> callOnce(payload, timeout)));
+    }
+
+    private ByteReader retry(Duration timeout, CallLimiter.Call<ByteReader> attempt) throws IOException {
         long deadline = host.deadline(timeout);
         while (true) {
             try {
-                return limiter.run(timeout, () -> callOnce(payload, timeout));
+                return attempt.run();
             } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
