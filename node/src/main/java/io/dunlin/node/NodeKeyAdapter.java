@@ -79,9 +79,9 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
         }
         // A node that joins a swarm learns of the members before their records. A first key of its own could then make
         // the whole swarm rotate.
-        int known = nodes().size();
-        return known >= member.members()
-                && (known > 1 || managers.isPinned() && node.addresses().knowsCluster());
+        return member.nodes().size() >= member.members()
+                && (nodes().size() > 1
+                        || managers.isPinned() && node.addresses().knowsCluster());
     }
 
     @Override

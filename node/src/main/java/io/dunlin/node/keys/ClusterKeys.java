@@ -243,6 +243,9 @@ public final class ClusterKeys {
     }
 
     private void receive(KeyMessage message) {
+        if (node.hasDeparted(message.from())) {
+            return; // A removed node must not fetch the next key before a tick forgets it.
+        }
         hasReceived = true;
         isStatusStale |= TickSchedule.isSmall(members.size()); // Otherwise, a new table or the next tick updates it.
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());

@@ -301,7 +301,7 @@ public final class PathAgent {
             return;
         }
         long nextRead = readNanos + PollSchedule.spacing(pollInterval()).toNanos();
-        if (isInputStale && now() - nextRead < 0) {
+        if (isInputStale && silent.isEmpty() && now() - nextRead < 0) {
             wakeAt(nextRead);
         } else if (isInputStale) {
             readNanos = now();

@@ -551,4 +551,21 @@ class ClusterKeysTest {
         pass(Duration.ofSeconds(1));
         assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
     }
+
+    @Test
+    void aRemovedNodeGetsNoReplyEvenBeforeTheNextTick() throws IOException {
+        start("a", "b");
+        wallMillis += A_MINUTE.toMillis(); // The jump makes b send a status that calls for a reply.
+        node("b").thread.tick.run();
+        Runnable delivery = messages.remove();
+        messages.clear();
+
+        left.add("b");
+        delivery.run();
+        assertThat(messages).isEmpty();
+
+        left.clear();
+        delivery.run();
+        assertThat(messages).isNotEmpty();
+    }
 }
