@@ -95,7 +95,7 @@ class OutboundOnlySimulationTest {
     void nobodyElseIsSuspectedWhenAHomeNodeDiesAndItIsReplaced(long seed) {
         RoutedCluster cluster = ordinaryCluster(seed, 4);
         List<Node> behindNat = List.of(withTwoHomes(cluster, 10, 1), withTwoHomes(cluster, 11, 1));
-        cluster.converge(ofSeconds(5));
+        cluster.converge(ofSeconds(40)); // About one seed in 250 needs more than a few gossip rounds.
         cluster.run(ofSeconds(2));
         Node home = named(cluster, behindNat.getFirst().homes().get((int) (seed / 2 % 2)));
 

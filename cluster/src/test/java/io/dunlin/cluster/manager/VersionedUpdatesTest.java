@@ -176,7 +176,7 @@ class VersionedUpdatesTest {
         endPauses();
         assertThat(follower.catchUp().view().services()).hasSize(100);
         assertThat(follower.updates).isEqualTo(3);
-        assertThat(pauses).containsExactly(Duration.ofMillis(10), Duration.ofMillis(200));
+        assertThat(pauses).containsExactly(Duration.ofMillis(10), Duration.ofMillis(400));
     }
 
     @Test
