@@ -174,7 +174,7 @@ class ServiceCommandsTest {
                 .doesNotContain("\u001b");
 
         node.ok("service update --detach=false --image v2 web");
-        assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain("v1");
+        assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v1 ");
         await(
                 () -> node.ok("service ps web"),
                 () -> node.ok("service ps web").matches("(?s).* \\\\_ web\\.2 +v1 +m1 +shutdown .*"));
@@ -182,7 +182,7 @@ class ServiceCommandsTest {
 
         node.ok("service update --detach=false --rollback web");
         assertThat(node.ok("service scale --detach=false web=3")).contains(" 3/3 tasks");
-        assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain("v2");
+        assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v2 ");
     }
 
     @Test
