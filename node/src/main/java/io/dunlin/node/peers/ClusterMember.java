@@ -70,11 +70,6 @@ public final class ClusterMember implements AutoCloseable {
 
     private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** With more nodes than this, a burst of updates arrives in many small packets, and a pause combines them. */
-    private static final int FEW_NODES = 32;
-
-    private static final Duration BATCH_PAUSE = Duration.ofMillis(100);
-
     private final Gossip gossip;
     private final Table nodes;
     private final Table endpoints;
@@ -177,9 +172,6 @@ public final class ClusterMember implements AutoCloseable {
                 learn(batch, learn);
                 undelivered.addAndGet(-batch.size());
                 batch.clear();
-                if (updates.size() < MAX_BATCH && nodes.rows().size() > FEW_NODES) {
-                    Thread.sleep(BATCH_PAUSE);
-                }
             }
         } catch (InterruptedException e) {
             // interrupted by close(): exit the dispatcher thread
