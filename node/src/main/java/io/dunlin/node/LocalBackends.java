@@ -234,11 +234,11 @@ final class LocalBackends {
     void collectHealthChecks(Map<EndpointHealth, HealthCheck> requested) {
         for (Endpoint endpoint : network.endpoints()) {
             HealthCheck check = healthCheckOf(endpoint);
-            if (check == null) {
+            if (check != null) {
+                requested.put(endpoint.health(), check);
+            } else if (!endpoint.health().isHealthy()) {
                 endpoint.health().reset();
                 reannounce(endpoint);
-            } else {
-                requested.put(endpoint.health(), check);
             }
         }
     }

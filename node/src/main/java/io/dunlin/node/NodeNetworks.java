@@ -18,6 +18,8 @@ final class NodeNetworks {
     private final Map<String, OverlayNetwork> networks = new LinkedHashMap<>();
     private boolean hasEncryptedPaths;
 
+    private volatile List<OverlayNetwork> snapshot = List.of();
+
     NodeNetworks(NodeContext node, NodeSockets sockets) {
         this.node = node;
         this.sockets = sockets;
@@ -49,6 +51,10 @@ final class NodeNetworks {
         return List.copyOf(networks.values());
     }
 
+    /** Returns the networks that have been set up completely. The caller need not hold the node's lock. */
+    List<OverlayNetwork> snapshot() {
+        return snapshot;
+    }
     /**
      * Checks that the network's name and VNI are not in use on this node.
      *
@@ -104,6 +110,7 @@ final class NodeNetworks {
         node.route(network.plan()::writeRoutes);
         node.services().opened(network.vni(), network.zone(), network.addresses());
         network.policies().open();
+        snapshot = all();
         return network;
     }
 
@@ -120,6 +127,7 @@ final class NodeNetworks {
     /** Removes a network that has been closed. */
     void remove(OverlayNetwork network) {
         networks.remove(network.spec().name(), network);
+        snapshot = all();
     }
 
     /**

@@ -444,9 +444,7 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns the networks that the node is attached to, in creation order. */
     public List<OverlayNetwork> networks() {
-        synchronized (context.lock()) {
-            return networks.all();
-        }
+        return networks.snapshot();
     }
 
     /** Returns the node's health report. */

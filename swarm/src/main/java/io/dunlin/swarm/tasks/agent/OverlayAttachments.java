@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.Caller;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkServices;
@@ -34,12 +35,19 @@ final class OverlayAttachments implements TaskAttachments {
     /** The backends of the current run, keyed by network name. */
     private final Map<String, Backend> backends = new ConcurrentHashMap<>();
 
+    /** The identity that each backend had before its registration was last confirmed, keyed by network name. */
+    private final Map<String, Caller> confirmed = new HashMap<>();
+
     /** The network in which this task has isolated each endpoint name. */
     private final Map<String, OverlayNetwork> isolated = new HashMap<>();
 
     private record Backend(OverlayNetwork network, Endpoint endpoint, Readiness readiness) {
         String name() {
             return endpoint.spec().name();
+        }
+
+        Optional<Caller> identity() {
+            return network.caller(endpoint.spec().addresses().getFirst().toInetAddress());
         }
     }
 
@@ -90,6 +98,12 @@ final class OverlayAttachments implements TaskAttachments {
 
     private boolean register(RunningTask task, String name, Readiness readiness, boolean reattaches)
             throws IOException {
+        if (isUnchanged(task, name, readiness)) {
+            return true;
+        }
+        confirmed.remove(name);
+        Backend before = backends.get(name);
+        Optional<Caller> identity = Optional.ofNullable(before).flatMap(Backend::identity);
         OverlayNetwork network = networks.find(name);
         isolate(name, network, task.endpoint(name)); // A runner may name its endpoint differently from the task.
         Optional<Endpoint> endpoint = endpoint(task, name, network);
@@ -102,7 +116,6 @@ final class OverlayAttachments implements TaskAttachments {
             return false;
         }
         var wanted = new Backend(network, endpoint.get(), readiness);
-        Backend before = backends.get(name);
         if (!wanted.equals(before)) {
             // The readiness is set first, so that no connection reaches a task that is still starting.
             network.services().setReadiness(wanted.name(), readiness);
@@ -113,8 +126,24 @@ final class OverlayAttachments implements TaskAttachments {
         } else if (readiness.isReady() && isUnassigned(wanted)) {
             // Another component has replaced the assignment, so the task would look healthy but receive no traffic.
             network.services().assign(wanted.name(), List.of(service));
+        } else {
+            identity.filter(own -> own.services().stream().anyMatch(service::equalsIgnoreCase))
+                    .ifPresent(own -> confirmed.put(name, own));
         }
         return true;
+    }
+
+    /**
+     * Returns whether a backend is still registered, without taking a lock. Hundreds of running tasks would otherwise
+     * queue for the node's lock ahead of the starting ones.
+     */
+    @SuppressWarnings("ReferenceEquality") // An endpoint gets a new identity when it is reattached or reassigned.
+    private boolean isUnchanged(RunningTask task, String name, Readiness readiness) {
+        Backend backend = backends.get(name);
+        return backend != null
+                && backend.readiness().equals(readiness)
+                && backend.name().equalsIgnoreCase(task.endpoint(name))
+                && backend.identity().filter(own -> own == confirmed.get(name)).isPresent();
     }
 
     private boolean isUnassigned(Backend backend) {

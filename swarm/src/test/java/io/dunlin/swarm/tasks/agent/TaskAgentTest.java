@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,7 @@ class TaskAgentTest {
     private final AgentThreads time = new AgentThreads(swarm.time);
     private final Orchestrator orchestrator = new Orchestrator(swarm.leader, swarm.host, Set::of, _ -> {});
     private final List<Run> runs = new CopyOnWriteArrayList<>();
+    private final AtomicInteger lookups = new AtomicInteger();
     private volatile boolean canStart = true;
     private volatile boolean canStop = true;
     private volatile boolean isListening = true;
@@ -126,6 +128,7 @@ class TaskAgentTest {
 
         @Override
         public OverlayNetwork find(String name) {
+            lookups.incrementAndGet();
             return network;
         }
 
@@ -271,6 +274,41 @@ class TaskAgentTest {
         advanceUntilRunning();
         assertThat(isBackend()).isTrue();
         assertThat(runs).hasSize(1);
+    }
+
+    private void runSteadily() {
+        schedule(PROGRAM);
+        advanceUntilRunning();
+        time.advance(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void aSteadyTaskDoesNotLookUpItsNetwork() {
+        runSteadily();
+        lookups.set(0);
+        time.advance(Duration.ofSeconds(10));
+        assertThat(lookups).hasValue(0);
+    }
+
+    @Test
+    void aSteadyTaskRestoresItsAssignment() {
+        runSteadily();
+        network.services().assign(runs.getFirst().endpoint(), List.of());
+        assertThat(isBackend()).isFalse();
+        time.advance(Duration.ofSeconds(3));
+        assertThat(isBackend()).isTrue();
+    }
+
+    @Test
+    void aSteadyTaskRegistersAnEndpointThatReturnsWithTheSameNameAndAddress() throws IOException {
+        runSteadily();
+        Endpoint first = runs.getFirst().attached;
+        network.services().expect(first.spec().name(), List.of(SteppedSwarm.SERVICE));
+        first.close();
+        var _ = network.attach(first.spec());
+        assertThat(isBackend()).isFalse();
+        time.advance(Duration.ofSeconds(3));
+        assertThat(isBackend()).isTrue();
     }
 
     @Test
