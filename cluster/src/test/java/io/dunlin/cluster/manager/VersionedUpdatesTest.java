@@ -13,6 +13,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.ViewDelta;
 import io.dunlin.cluster.state.Views;
 import io.dunlin.ipam.AddressPlan;
@@ -29,6 +30,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the deltas and the pacing of the updates that a manager sends to nodes that poll with a version. */
@@ -177,6 +179,17 @@ class VersionedUpdatesTest {
         assertThat(follower.catchUp().view().services()).hasSize(100);
         assertThat(follower.updates).isEqualTo(3);
         assertThat(pauses).containsExactly(Duration.ofMillis(10), Duration.ofMillis(400));
+    }
+
+    @Test
+    void thePauseOfASmallSwarmGrowsWithItsTasks() {
+        swarmOf(2);
+        apply(create("s"));
+        List<TaskEntry> tasks = IntStream.range(0, 2000)
+                .mapToObj(i -> TaskEntry.of("t" + i, "s", i + 1, "w" + i % 2, "{}"))
+                .toList();
+        apply(new Command.PlanTasks(0, tasks, List.of()));
+        assertThat(pauses).containsExactly(Duration.ofMillis(20));
     }
 
     @Test
