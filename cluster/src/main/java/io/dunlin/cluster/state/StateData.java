@@ -69,7 +69,9 @@ final class StateData {
      * cannot be verified.
      */
     boolean isTaskEndpoint(Attach attach) {
-        return tasks.on(attach.node()).stream()
+        // An endpoint's name usually ends with its task's short ID, so the first candidate matches.
+        String suffix = attach.endpoint().substring(attach.endpoint().lastIndexOf('.') + 1);
+        return tasks.startingAt(attach.node(), suffix)
                 .anyMatch(task -> services.find(task.service())
                         .filter(_ -> networksOf(task).contains(attach.network()))
                         .filter(service ->

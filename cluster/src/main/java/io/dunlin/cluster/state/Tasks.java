@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The live and the ended tasks in the cluster state, and the task capacity that each node has reported. Not thread-safe. */
 final class Tasks {
@@ -100,6 +101,14 @@ final class Tasks {
         return idsByNode.getOrDefault(node, Collections.emptySortedSet()).stream()
                 .map(id -> find(id).orElseThrow())
                 .toList();
+    }
+
+    /** Like {@link #on}, but lazy, and beginning with the first ID that is not less than {@code first}. */
+    Stream<TaskEntry> startingAt(String node, String first) {
+        SortedSet<String> ids = idsByNode.getOrDefault(node, Collections.emptySortedSet());
+        return Stream.of(ids.tailSet(first), ids.headSet(first))
+                .flatMap(Collection::stream)
+                .map(id -> find(id).orElseThrow());
     }
 
     void write(ByteWriter out) {
