@@ -1,21 +1,32 @@
 package io.dunlin.lb;
 
-import java.util.regex.Pattern;
-
 /**
  * Validates the names of nodes, networks, endpoints, services and backends. Every valid name can be resolved through
  * DNS.
  */
 public final class LegalName {
-    private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*(\\.[A-Za-z0-9_-]+)*");
-
     /** The maximum length of a DNS label (RFC 1035 section 2.3.4). */
     private static final int MAX_LENGTH = 63;
 
     private LegalName() {}
 
     public static boolean isLegal(String name) {
-        return name.length() <= MAX_LENGTH && LEGAL.matcher(name).matches();
+        // A regular expression is too slow: every node checks every backend whenever its service changes.
+        if (name.isEmpty() || name.length() > MAX_LENGTH || !isLetterOrDigit(name.charAt(0))) {
+            return false;
+        }
+        for (int i = 1; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean isAllowed = c == '.' ? name.charAt(i - 1) != '.' : isLetterOrDigit(c) || c == '_' || c == '-';
+            if (!isAllowed) {
+                return false;
+            }
+        }
+        return !name.endsWith(".");
+    }
+
+    private static boolean isLetterOrDigit(char c) {
+        return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9';
     }
 
     /**
