@@ -44,9 +44,9 @@ final class SocketDevice implements PacketDevice, Outlet {
      * The buffer for a packet that is sent or received outside a batch. This field, {@code singleBytes} and
      * {@code batch} are guarded by the socket stack's lock.
      */
-    private final Memory single = Memory.of(new byte[MAX_PACKET]);
+    private Memory single = Memory.of(new byte[0]);
 
-    private final ByteBuffer singleBytes = single.segment().asByteBuffer();
+    private ByteBuffer singleBytes = single.segment().asByteBuffer();
 
     /** A view of the UDP stack's output buffer, created when the first datagram is sent. Guarded by the stack's lock. */
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
@@ -103,7 +103,16 @@ final class SocketDevice implements PacketDevice, Outlet {
     @Override
     public Memory memory() {
         PacketBatch into = openBatch();
-        return into == null ? single : into.memory();
+        return into == null ? single() : into.memory();
+    }
+
+    /** Allocates the buffer on first use, because it would be most of an idle endpoint's memory. */
+    private Memory single() {
+        if (singleBytes.capacity() == 0) {
+            single = Memory.of(new byte[MAX_PACKET]);
+            singleBytes = single.segment().asByteBuffer();
+        }
+        return single;
     }
 
     @Override
@@ -189,13 +198,13 @@ final class SocketDevice implements PacketDevice, Outlet {
         if (arrived.isCut(i)) {
             for (int k = 0; k < arrived.segments(i); k++) {
                 int head = arrived.headLength(i);
-                memory.copyTo(single, arrived.head(i, k), 0, head);
+                memory.copyTo(single(), arrived.head(i, k), 0, head);
                 memory.copyTo(single, arrived.body(i, k), head, arrived.bodyLength(i, k));
                 host.input().take(single, head + arrived.bodyLength(i, k));
             }
         } else if (!host.input().take(arrived, i)) {
             Segmenter.completeChecksum(arrived, i);
-            memory.copyTo(single, arrived.start(i), 0, arrived.length(i));
+            memory.copyTo(single(), arrived.start(i), 0, arrived.length(i));
             host.input().take(single, arrived.length(i));
         }
     }
