@@ -81,15 +81,16 @@ final class JoinedNetwork {
         endpoints.forEach(
                 // reserve addresses now, so that a service cannot take them before the workload starts
                 each -> network.reserve(each.spec()));
+        // The reconcilers must not capture the desired network. Each would retain another version of all its services.
+        Origin origin = desired.origin();
         for (var endpoint : endpoints) {
-            var reconciler =
-                    new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, desired.options(endpoint)), log);
+            EndpointOptions options = desired.options(endpoint);
+            var reconciler = new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, options), log);
             progress.put(item(endpoint), register(endpoint, reconciler, "endpoint "));
         }
         for (var service : desired.services()) {
             if (isMissing.test(service)) {
-                var reconciler =
-                        new ServiceReconciler(service.name(), () -> createService(service, desired.origin()), log);
+                var reconciler = new ServiceReconciler(service.name(), () -> createService(service, origin), log);
                 progress.put(item(service), register(service, reconciler, "service "));
             }
         }

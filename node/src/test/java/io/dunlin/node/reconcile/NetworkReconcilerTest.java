@@ -1,0 +1,46 @@
+package io.dunlin.node.reconcile;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class NetworkReconcilerTest {
+    /** Otherwise, a node's memory would grow with the square of the number of services. */
+    @Test
+    void aServiceDoesNotRetainTheDesiredStateThatCreatedIt() throws IOException, InterruptedException {
+        try (var node = OverlayNode.start(NodeConfig.named("a").dataPath("127.0.157.1"));
+                var loop = new ReconcileLoop()) {
+            OverlayNetwork network = node.network(NetworkSpec.named("backend"));
+            var reconciler = NetworkReconciler.shared(node, loop, _ -> {});
+            offer(reconciler, "one");
+            var earlier = new WeakReference<>(reconciler.wanted().networks().getFirst());
+            offer(reconciler, "one", "two");
+            loop.awaitSettled();
+
+            await(() -> {
+                System.gc();
+                return earlier.refersTo(null);
+            });
+            assertThat(network.services().all()).hasSize(2);
+        }
+    }
+
+    private static void offer(NetworkReconciler reconciler, String... names) {
+        List<OfferedService> services = Stream.of(names)
+                .map(name -> new OfferedService(ServiceSpec.named(name), List.of()))
+                .toList();
+        var _ = reconciler.change(state -> state.withSwarmServices(Map.of("backend", services)));
+    }
+}

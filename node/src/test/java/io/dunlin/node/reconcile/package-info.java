@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.reconcile;
+
+import org.jspecify.annotations.NullMarked;
