@@ -1,5 +1,6 @@
 package io.dunlin.swarm.watch;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>After each commit, the manager's thread derives the {@link StateChanges} and queues them. It never waits: if the
  *       queue is full, the watch ends.
  *   <li>The watch's own thread passes the queued events to the listener.
- *   <li>Once a second, that thread also queues the {@link LivenessChanges}, and follows the node's promotion or demotion.
+ *   <li>Once a second, that thread also queues the {@link LivenessChanges}, and follows the node's demotion. On
+ *       a worker, it sleeps until the assignments report a promotion.
  * </ol>
  */
 final class RunningWatch implements SwarmWatch {
@@ -42,6 +44,8 @@ final class RunningWatch implements SwarmWatch {
     private final Queue<SwarmEvent> queue = new ArrayDeque<>();
     private boolean isClosed;
     private boolean hasOverflowed;
+
+    private boolean isWorker;
 
     private record Subscription(StateListeners replica, StateChanges changes, LivenessChanges liveness) {}
 
@@ -65,7 +69,9 @@ final class RunningWatch implements SwarmWatch {
     }
 
     private void run() {
+        Consumer<Assignments> onAssignments = _ -> updateRole();
         try {
+            member.addListener(onAssignments);
             deliver();
             unsubscribe();
             ended.complete(null);
@@ -73,6 +79,18 @@ final class RunningWatch implements SwarmWatch {
             close();
             unsubscribe();
             ended.completeExceptionally(e);
+        } finally {
+            member.removeListener(onAssignments);
+        }
+    }
+
+    private synchronized void updateRole() {
+        boolean isWorkerNow = member.assignments()
+                .filter(latest -> latest.view().raftId() == 0)
+                .isPresent();
+        if (isWorker != isWorkerNow) {
+            isWorker = isWorkerNow;
+            notifyAll();
         }
     }
 
@@ -92,6 +110,9 @@ final class RunningWatch implements SwarmWatch {
     }
 
     private synchronized Optional<SwarmEvent> next(long deadline) throws InterruptedException {
+        while (queue.isEmpty() && !isClosed && isWorker && subscription == null) {
+            wait();
+        }
         while (queue.isEmpty() && !isClosed && deadline - now() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - now());
         }
