@@ -2,11 +2,8 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
-import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.Command;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
@@ -16,14 +13,12 @@ import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -39,7 +34,6 @@ public final class SwarmManagers implements Managers {
      */
     private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
-    private static final long NEVER = Long.MAX_VALUE;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final ClusterMember membership;
@@ -124,42 +118,18 @@ public final class SwarmManagers implements Managers {
     public void onKeyRotationRequested(Runnable rotate) {
         var rounds = new LeaderRounds(membership, host);
         keyRounds = rounds;
+        var rotations = new RequestedRotations(membership, host.clock(), rotate);
         keyRotator = Thread.ofVirtual()
                 .name("dunlin-turner-" + membership.node())
                 .start(() -> {
                     try {
                         while (true) {
-                            rounds.await(POLL_INTERVAL, rotateIfDue(rotate));
+                            rounds.await(POLL_INTERVAL, rotations.rotateIfDue());
                         }
                     } catch (InterruptedIOException e) {
                         // Interrupted by stop().
                     }
                 });
-    }
-
-    /**
-     * Rotates the keys if this node is the leader and a rotation is due. The due time is stored in the Raft state, so
-     * it survives a leader change. If the leader fails during a rotation, the keys are rotated twice, which is
-     * harmless.
-     *
-     * @return how long there is nothing to do, unless the state or the leader changes
-     */
-    private Duration rotateIfDue(Runnable rotate) {
-        Optional<? extends ClusterStore> leader =
-                membership.manager().filter(manager -> manager.leader().equals(Optional.of(membership.node())));
-        try {
-            long dueMillis = leader.isPresent() ? leader.get().read(ClusterState::keysDueMillis) : NEVER;
-            if (dueMillis == NEVER) {
-                return LeaderRounds.UNTIL_EVENT;
-            }
-            if (dueMillis <= host.clock().millis()) {
-                rotate.run();
-                var _ = leader.get().change(new Command.ScheduleKeys(NEVER));
-            }
-        } catch (IOException e) {
-            // Leadership or quorum was lost. The next leader, or a later poll, retries.
-        }
-        return Duration.ZERO;
     }
 
     @Override
