@@ -41,7 +41,7 @@ public final class EventLoop implements Executor {
     private static final PrintableLog LOG = PrintableLog.of(EventLoop.class.getName());
 
     /** Keeps a stream of tasks from starving the channels and timers. */
-    private static final int MAX_TASKS_PER_ITERATION = 256;
+    public static final int MAX_TASKS_PER_ITERATION = 64;
 
     /** The size of the I/O buffer, which holds the largest UDP datagram. */
     private static final int BUFFER_SIZE = 64 << 10;

@@ -12,10 +12,11 @@ import java.nio.channels.SelectionKey;
 /** Sends and receives a transport's UDP packets. Confined to the event loop. */
 final class PacketSocket {
     /**
-     * The maximum number of packets read per event loop iteration. Reading one at a time would let a flood fill the
-     * socket buffer, and reading without a limit would let it starve everything else.
+     * The maximum number of packets read per event loop iteration. Without a limit, a flood would starve everything
+     * else. Each task may send a packet, and an overloaded member must read faster than it sends. Otherwise, the
+     * acknowledgments of its probes would wait behind the replies, and it would declare healthy members failed.
      */
-    private static final int MAX_PACKETS_PER_ITERATION = 16;
+    private static final int MAX_PACKETS_PER_ITERATION = 4 * EventLoop.MAX_TASKS_PER_ITERATION;
 
     private final EventLoop loop;
     private final DatagramChannel channel;

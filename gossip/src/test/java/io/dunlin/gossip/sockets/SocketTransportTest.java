@@ -85,6 +85,11 @@ class SocketTransportTest {
     }
 
     @Test
+    void keepsReadingAsFastAsABacklogOfTasksSends() throws Exception {
+        assertThat(stations.open("127.0.0.1").sendBurstToSelf(10_000)).isGreaterThan(5_000);
+    }
+
+    @Test
     void anUnspecifiedIpv6AddressTakesBothFamilies() throws Exception {
         assumeIpv6("::1");
         var both = stations.open("::");

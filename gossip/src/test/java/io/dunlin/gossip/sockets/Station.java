@@ -142,6 +142,18 @@ final class Station implements AutoCloseable {
         }
     }
 
+    /** Queues one task per packet, all at once. Returns the number of packets received when the last task has run. */
+    long sendBurstToSelf(int count) {
+        var received = new CompletableFuture<Long>();
+        onLoop(() -> {
+            for (int i = 0; i < count; i++) {
+                loop.execute(() -> transport.send(address, new byte[1]));
+            }
+            loop.execute(() -> received.complete(count(TransportCounter.PACKETS_RECEIVED)));
+        });
+        return received.join();
+    }
+
     Packet nextPacket() throws InterruptedException {
         return next(packets);
     }
