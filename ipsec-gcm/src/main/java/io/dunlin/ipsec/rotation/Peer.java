@@ -356,9 +356,19 @@ final class Peer {
         return true;
     }
 
-    /** Returns whether a status message must be sent or retransmitted to the peer. */
-    boolean isDue(long nowNanos, long retryNanos) {
-        return isUrgent || acknowledged < sequence && nowNanos - sentNanos >= retryDelay(transmissions, retryNanos);
+    /**
+     * Returns whether a status message must be sent or retransmitted to the peer.
+     *
+     * @param backoffNanos the minimum delay of a retransmission
+     */
+    boolean isDue(long nowNanos, long retryNanos, long backoffNanos) {
+        return isUrgent
+                || owesAck() && nowNanos - sentNanos >= Math.max(backoffNanos, retryDelay(transmissions, retryNanos));
+    }
+
+    /** Returns whether the peer has yet to acknowledge the latest status message. */
+    boolean owesAck() {
+        return acknowledged < sequence;
     }
 
     /** Returns whether both nodes have agreed on the given key, and no message is pending in either direction. */

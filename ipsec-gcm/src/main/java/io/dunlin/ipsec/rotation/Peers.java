@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Tracks the key rotation state of all known peers, including failed ones, and provides aggregate queries over them.
  */
 final class Peers implements Iterable<Peer> {
+    private static final int FEW_SILENT = 32;
+    private static final int RETRANSMISSIONS_PER_INTERVAL = 16;
+    private static final int MAX_BACKOFF_INTERVALS = 10;
+
     private final NavigableMap<String, Peer> byName = new TreeMap<>(); // sorted, so that iteration is deterministic
 
     /**
@@ -97,6 +101,19 @@ final class Peers implements Iterable<Peer> {
                 .anyMatch(peer -> peer.wantsRotation()
                         && peer.newest() != null
                         && peer.newest().equals(ring.newest()));
+    }
+
+    /**
+     * Returns the minimum delay before a status message is retransmitted. If many live peers are silent at once, the
+     * likely cause is overload, which retransmissions at the usual pace would prolong.
+     */
+    long backoffNanos(long retryNanos) {
+        long silent = byName.values().stream()
+                .filter(peer -> peer.isAlive() && peer.owesAck())
+                .count();
+        return silent <= FEW_SILENT
+                ? 0
+                : retryNanos * Math.min(silent / RETRANSMISSIONS_PER_INTERVAL, MAX_BACKOFF_INTERVALS);
     }
 
     /** Returns a random participating peer, or empty if there is none. */

@@ -597,9 +597,10 @@ public final class Rotation implements AutoCloseable {
     /** Sends a status message to each live peer that has not acknowledged the latest one. */
     private void sendDueStatuses(long nowNanos) {
         long retry = config.retry().toNanos();
+        long backoff = peers.backoffNanos(retry);
         int remaining = MAX_MESSAGES_PER_TICK;
         for (Peer peer : peers.after(name)) {
-            if (remaining > 0 && peer.isAlive() && peer.isDue(nowNanos, retry)) {
+            if (remaining > 0 && peer.isAlive() && peer.isDue(nowNanos, retry, backoff)) {
                 sendStatus(peer, refresh(peer), nowNanos);
                 remaining--;
             }
