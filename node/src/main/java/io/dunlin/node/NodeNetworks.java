@@ -55,6 +55,7 @@ final class NodeNetworks {
     List<OverlayNetwork> snapshot() {
         return snapshot;
     }
+
     /**
      * Checks that the network's name and VNI are not in use on this node.
      *

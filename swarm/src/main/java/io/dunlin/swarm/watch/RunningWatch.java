@@ -45,6 +45,7 @@ final class RunningWatch implements SwarmWatch {
     private boolean isClosed;
     private boolean hasOverflowed;
 
+    /** Whether the node is a worker, which has no events to report. Guarded by this. */
     private boolean isWorker;
 
     private record Subscription(StateListeners replica, StateChanges changes, LivenessChanges liveness) {}

@@ -56,6 +56,7 @@ class RequestedRotationsTest {
         assertThat(countAfter(0)).isEqualTo(1);
         rotations = newLeader();
         assertThat(countAfter(60)).isEqualTo(2);
-        assertThat(countAfter(3600)).as("the rotations end").isEqualTo(countAfter(3600));
+        assertThat(countAfter(60)).as("the new leader repeats it once").isEqualTo(3);
+        assertThat(countAfter(3600)).isEqualTo(3);
     }
 }
