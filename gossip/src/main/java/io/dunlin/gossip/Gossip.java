@@ -69,6 +69,7 @@ public final class Gossip implements AutoCloseable {
     private final boolean ownsThreads;
     private final EventLoop loop;
     private final TransportCounters counters = new TransportCounters();
+    private final PendingSends pendingSends = new PendingSends();
     private final UserMessages messages;
     private final @Nullable Tables tables;
     private final @Nullable TurningKeys keys;
@@ -319,7 +320,9 @@ public final class Gossip implements AutoCloseable {
     }
 
     public GossipStats stats() {
-        return new GossipStats(counters.snapshot(), protocol.drops(), protocol.health());
+        var transport = counters.snapshot();
+        pendingSends.addDropsTo(transport);
+        return new GossipStats(transport, protocol.drops(), protocol.health());
     }
 
     /**
@@ -397,13 +400,18 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Sends a user message to one member in a single UDP packet, on a best-effort basis. The message is discarded if
-     * there is no such member.
+     * there is no such member, or if 8 MiB of messages are already waiting to be sent.
      *
      * @throws IllegalArgumentException if the message does not fit in a packet
      */
     public void send(String name, Bytes data) {
         checkFits(data);
+        requireOpen();
+        if (!pendingSends.reserve(data)) {
+            return;
+        }
         run(() -> {
+            pendingSends.release(data);
             Member member = protocol.membership().member(name);
             if (member != null) {
                 protocol.membership().send(member, data.array());

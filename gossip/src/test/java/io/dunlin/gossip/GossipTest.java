@@ -336,4 +336,32 @@ class GossipTest {
         // broadcasts submitted before the listener blocked may already have completed
         assertThat(taken).isBetween(UserMessages.MAX_BROADCASTS, UserMessages.MAX_BROADCASTS + 9);
     }
+
+    @Test
+    void messagesBeyondTheLimitAreDroppedAndCountedUntilTheQueueDrains() throws Exception {
+        var blocked = new CompletableFuture<Void>();
+        var held = new CompletableFuture<Void>();
+        var a = Gossip.start(CONFIG, new GossipListener() {
+            @Override
+            public void updated(Member member) {
+                blocked.complete(null);
+                held.join();
+            }
+        });
+        open.push(a);
+        open.push(() -> held.complete(null));
+        a.updateMeta(Bytes.utf8("now"));
+        blocked.get();
+
+        var message = Bytes.wrap(new byte[1024 - PendingSends.OVERHEAD]);
+        for (int i = 0; i < PendingSends.MAX_BYTES / 1024 + 10; i++) {
+            a.send("nobody", message);
+        }
+        held.complete(null);
+        // Requests run in order, so the queue is empty once this one has completed.
+        assertThat(a.sendReliably("nobody", message).get()).isEqualTo(Gossip.Delivery.NO_SUCH_MEMBER);
+        a.send("nobody", message);
+
+        assertThat(a.stats().transport()).containsEntry(TransportCounter.PACKETS_NOT_SENT_FULL, 10L);
+    }
 }
