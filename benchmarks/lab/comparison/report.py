@@ -1,6 +1,7 @@
 """Turns the record of a run into Markdown tables. The record is the content of the JSON file."""
 
 import datetime
+import math
 import os
 import pathlib
 import platform
@@ -57,6 +58,18 @@ def spread(values: list[float]) -> str:
     return f"{figure(min(values))} / **{figure(statistics.median(values))}** / {figure(max(values))}"
 
 
+def confidence(ratios: list[float]) -> str:
+    """Returns the 95 % confidence interval of the median by the sign test, which needs at least six independent rounds."""
+    count, ordered = len(ratios), sorted(ratios)
+    ranks = [rank for rank in range(count // 2) if sum(math.comb(count, i) for i in range(rank + 1)) / 2 ** count <= 0.025]
+    return f" (95 %: {figure(ordered[ranks[-1]])} to {figure(ordered[-1 - ranks[-1]])})" if ranks else ""
+
+
+def ratio_cell(ratios: list[float], is_restarted: bool) -> str:
+    """Rounds with the same processes share their compiled code and memory layout, so they are not independent."""
+    return spread(ratios) + (confidence(ratios) if is_restarted else "")
+
+
 def median(samples: list[Sample], field: str) -> float:
     return float(statistics.median(sample[field] for sample in samples))
 
@@ -86,7 +99,7 @@ def details(run_record: Record) -> str:
                 f"`{row['load']}`, `{row['underlay']}`" if is_subject else "",
                 f"`{name}`",
                 f"{spread([sample['value'] for sample in samples])} {row['unit']}",
-                "" if is_subject else spread(row["baselines"][name]["ratios"]),
+                "" if is_subject else ratio_cell(row["baselines"][name]["ratios"], run_record["restarted"]),
                 f"{own_cpu}; {figure(median(samples, 'machineCpu'))} per {row['workUnit']}",
                 f"{resident:,.0f}" if resident else "–",
                 ", ".join(f"{median([sample['details'] for sample in samples], key):,.0f} {key}" for key in samples[0]["details"]),
