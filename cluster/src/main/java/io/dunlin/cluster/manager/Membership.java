@@ -160,6 +160,10 @@ public final class Membership implements ClusterMember, Closeable {
             return "this temporary node was removed from the swarm, by \"node rm\" or after it had lost contact:"
                     + " start the program again";
         }
+        if (isRemoved()) {
+            return "node " + node()
+                    + " was removed from this swarm. Run \"overlay-node swarm leave\" to leave the swarm";
+        }
         String managerSetup = managerProblem();
         return managerSetup.isEmpty() ? worker.problem() : managerSetup;
     }

@@ -238,6 +238,7 @@ class FormerManagerTest {
         var _ = first.requireManager().probe(Set.of(worker.node())); // the worker is now long-polling for assignments
         assertThat(first.change(new Command.RemoveNode(worker.node(), false))).isEqualTo(Outcome.DONE);
         await(worker::isRemoved);
+        assertThat(worker.problem()).contains("was removed from this swarm", "swarm leave");
         assertThat(worker.assignments().orElseThrow().gossipKeys())
                 .doesNotContain(oldRoot.gossipKeys(1).getFirst());
     }

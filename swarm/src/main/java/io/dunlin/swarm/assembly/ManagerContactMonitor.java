@@ -35,10 +35,7 @@ final class ManagerContactMonitor implements AutoCloseable {
                         boolean isOver = membership.isTemporary() && membership.isRemoved();
                         log.accept(
                                 (isOwnManager || isOver ? "" : "this node keeps running without its swarm's managers: ")
-                                        + error
-                                        + (membership.isRemoved() && !isOver
-                                                ? ". Run \"overlay-node swarm leave\" to leave the swarm"
-                                                : ""));
+                                        + error);
                     } else if (error.isEmpty()) {
                         if (failedPolls > TOLERATED_POLLS) {
                             log.accept(

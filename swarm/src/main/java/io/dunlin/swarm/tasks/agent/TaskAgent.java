@@ -147,7 +147,8 @@ public final class TaskAgent implements AutoCloseable {
     private void reconcile() {
         try {
             NodeView view = latest;
-            if (view == null || view.tasks().isEmpty()) {
+            // The last view of a removed node has no task list, like that of a node that cannot run tasks.
+            if (view == null || view.tasks().isEmpty() && !member.isRemoved()) {
                 return;
             }
             cleaner.requestSweep(runners.poll());

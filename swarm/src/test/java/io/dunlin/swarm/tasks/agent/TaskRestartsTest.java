@@ -273,4 +273,15 @@ class TaskRestartsTest {
         assertThat(List.of("amd64", "aarch64").stream().map(HostDescription::architecture))
                 .containsExactly("x86_64", "aarch64");
     }
+
+    @Test
+    void aNodeThatIsRemovedFromTheSwarmStopsItsTasks() {
+        node.assign(PROGRAM);
+        assertThat(node.runs).singleElement().matches(run -> !run.isEnded);
+
+        node.swarm.commit(node.swarm.leader, new Command.RemoveNode(node.member.node(), false));
+        node.advance(10);
+
+        assertThat(node.runs).singleElement().matches(run -> run.isEnded && !run.isSwept);
+    }
 }
