@@ -62,7 +62,6 @@ public final class NetworkPorts {
         }
         open.add(opened);
         try {
-            opened.open();
             String lowerCaseName = service.toLowerCase(Locale.ROOT);
             node.change(
                     // Register the watcher and read the initial status atomically, so that the initial status cannot
@@ -77,6 +76,7 @@ public final class NetworkPorts {
                                 network.services().status(service),
                                 network.services().readiness(service));
                     });
+            opened.open(); // A port that listened before it had its targets would reset its first clients.
             return opened;
         } catch (IOException | RuntimeException e) {
             opened.close();

@@ -87,7 +87,7 @@ final class ServedPort implements OpenPort {
         if (!port.isOnHost() || port.published() != 0) {
             HostPort only = portOf(ALL);
             loop.call(() -> {
-                only.open();
+                only.openIfServing();
                 return true;
             });
         }

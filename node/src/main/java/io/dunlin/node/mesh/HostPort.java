@@ -80,6 +80,12 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         }
     }
 
+    /** Like {@link #open}, but a port without targets is bound only to detect a conflict, and accepts no client. */
+    public final void openIfServing() throws IOException {
+        open();
+        reconcile();
+    }
+
     /**
      * Replaces the forwarding targets. If the list is empty, the port stops listening until targets are set again.
      * Thread-safe.
