@@ -155,7 +155,8 @@ public final class ServiceTable {
     /** Returns the number of flows from this node to each backend of a service. */
     public Map<Backend, Integer> flows(int vni, String service) {
         VirtualService found = services.get(Name.of(vni, service));
-        var flows = new HashMap<Backend, Integer>();
+        Map<Backend, Integer> flows =
+                HashMap.newHashMap(found == null ? 0 : found.members().size());
         if (found != null) {
             found.members()
                     .forEach(member ->

@@ -85,7 +85,7 @@ public final class GossipedPeers implements RowConsumer {
          */
         boolean hasFailed;
 
-        final Map<String, Claim> endpoints = new HashMap<>();
+        final PeerClaims endpoints = new PeerClaims();
     }
 
     /**
@@ -222,7 +222,7 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     private void replace(Peer peer, String key, @Nullable Claim claim) {
-        Claim before = claim == null ? peer.endpoints.remove(key) : peer.endpoints.put(key, claim);
+        Claim before = peer.endpoints.replace(key, claim);
         if (peer.vtep == null) {
             return;
         }
@@ -391,7 +391,7 @@ public final class GossipedPeers implements RowConsumer {
      */
     public record KnownNode(String name, IpAddress vtep, boolean hasFailed, int endpoints) {}
 
-    /** Returns the known nodes, sorted by name. Takes time proportional to the number of endpoints. */
+    /** Returns the known nodes, sorted by name. */
     public List<KnownNode> nodes() {
         var known = new ArrayList<KnownNode>();
         peers.forEach((name, peer) -> {
@@ -405,9 +405,7 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     private int endpointsHere(Peer peer) {
-        return (int) peer.endpoints.values().stream()
-                .filter(claim -> networks.containsKey(claim.endpoint().vni()))
-                .count();
+        return peer.endpoints.countIn(networks.keySet());
     }
 
     /**
@@ -428,9 +426,7 @@ public final class GossipedPeers implements RowConsumer {
         int count = 0;
         for (Peer peer : peers.values()) {
             if (peer.vtep != null) {
-                for (Claim claim : peer.endpoints.values()) {
-                    count += claim.endpoint().vni().equals(vni) ? 1 : 0;
-                }
+                count += peer.endpoints.countIn(vni);
             }
         }
         return count;
