@@ -1,5 +1,6 @@
 """Shared setup for the scripts in this directory that need a swarm: hosts on one bridge, each with a node."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -9,8 +10,9 @@ import time
 from hosts import run
 
 HOME = pathlib.Path(__file__).resolve().parents[2]
-PREFIX = os.environ.get("DUNLIN_LAB_PREFIX", "dlq")
-OWN_RUN = "mount -t tmpfs tmpfs /run && echo ready && while :; do sleep 1000; done"
+PREFIX = os.environ.get("DUNLIN_LAB_PREFIX", f"dlq{os.getpid()}")
+# A killed node cannot delete its files in /etc/netns, so each host gets its own.
+OWN_RUN = "mount -t tmpfs tmpfs /run && mkdir -p /etc/netns && mount -t tmpfs tmpfs /etc/netns && echo ready && while :; do sleep 1000; done"
 
 
 class Host:
@@ -22,24 +24,37 @@ class Host:
         self.address = f"192.168.39.{number}"
         self.directory = directory / self.name
         self.directory.mkdir()
-        network(self.name, self.address)
-        self.boot()
+        try:
+            network(self.name, self.address)
+            self.boot()
+        except BaseException:  # The caller does not get this host, and so cannot remove it.
+            run("ip", "netns", "del", PREFIX + self.name, check=False)
+            raise
 
     def boot(self):
         self.world = subprocess.Popen(
-            ["nsenter", f"--net=/run/netns/{PREFIX}{self.name}", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", OWN_RUN],
+            ["setpriv", "--pdeathsig=KILL", "nsenter", f"--net=/run/netns/{PREFIX}{self.name}",
+             "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", OWN_RUN],
             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
         assert self.world.stdout.readline() == "ready\n"
         self.first = run("pgrep", "-P", str(self.world.pid)).strip()
         with open(self.directory / "log", "w") as log:
-            subprocess.Popen([*self.inside(), self.launcher, "run", "--name", self.name, "--state", str(self.directory / "state")],
-                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
+            self.node = subprocess.Popen([*self.inside(), self.launcher, "run", "--name", self.name, "--state", str(self.directory / "state")],
+                                         stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def inside(self):
         return ["nsenter", "--target", self.first, "--net", "--mount", "--pid"]
 
     def log(self):
         return (self.directory / "log").read_text()
+
+    def check_running(self):
+        if self.node.poll() is not None:
+            raise RuntimeError(f"the node {self.name} has exited: {self.log()[-600:]}")
+
+    def has_logged(self, text):
+        self.check_running()
+        return text in self.log()
 
     def ask(self, what, **fields):
         """Sends a request to the node's control socket with curl, which avoids the startup time of a JVM."""
@@ -54,7 +69,8 @@ class Host:
         return one["tasks"]["running"], one
 
     def kill(self):
-        os.kill(int(self.first), 9)
+        with contextlib.suppress(ProcessLookupError):  # Ctrl-C reaches the host too.
+            os.kill(int(self.first), 9)
         self.world.wait()
 
 
@@ -78,13 +94,13 @@ def until(what, condition, hosts, seconds=120):
 
 def swarm(hosts, managers=1):
     for host in hosts:
-        until(f"{host.name} accepts requests", lambda: "waits: no node runs here yet" in host.log(), hosts)
+        until(f"{host.name} accepts requests", lambda: host.has_logged("waits: no node runs here yet"), hosts)
     hosts[0].ask("swarm-init", advertise=hosts[0].address)
     for index, host in enumerate(hosts[1:], 1):
         token = hosts[0].ask("swarm-token", role="manager" if index < managers else "worker")["token"]
         host.ask("swarm-join", token=token, managers=[hosts[0].address], advertise=host.address)
     for host in hosts:
-        until(f"{host.name} is warm", lambda: "is warm" in host.log(), hosts, 240)
+        until(f"{host.name} is warm", lambda: host.has_logged("is warm"), hosts, 240)
 
 
 def switch():

@@ -4,7 +4,7 @@ import math
 import statistics
 from xml.sax.saxutils import escape
 
-from .report import Record, figure, headline, method
+from .report import Record, figure, headline, method, subject_name
 
 WIDTH, MARGIN, TOP, ROW_HEIGHT, BOTTOM = 900, 20, 66, 42, 62
 PLOT_LEFT, PLOT_RIGHT = 470, 815
@@ -36,7 +36,7 @@ def svg(run_record: Record) -> str:
     def x(speed: float) -> float:
         return PLOT_LEFT + (PLOT_RIGHT - PLOT_LEFT) * (math.log2(speed) - lowest) / (highest - lowest)
 
-    title = "Dunlin's speed relative to other overlays"
+    title = f"{subject_name(run_record)}'s speed relative to other overlays"
     parts = [
         f"<title>{title}</title>",
         # An opaque background keeps the chart legible on dark pages.

@@ -78,9 +78,19 @@ def headline(row: Record) -> str:
     return f"{figure(median(row['samples'][row['subject']], 'value'))} {row['unit']}"
 
 
+def subject_name(run_record: Record) -> str:
+    """Returns the name of the overlay that the others are compared with."""
+    name: str = run_record["rows"][0]["subject"]
+    return "Dunlin" if name.startswith("dunlin") else name
+
+
+def full(run_record: Record) -> str:
+    return "\n\n".join((details(run_record), summary(run_record), conditions(run_record)))
+
+
 def summary(run_record: Record) -> str:
     """Returns the table that the README shows."""
-    lines = ["| Measurement | Dunlin | Comparison |", "|---|---|---|"]
+    lines = [f"| Measurement | {subject_name(run_record)} | Comparison |", "|---|---|---|"]
     for row in run_record["rows"]:
         ratios = "; ".join(f"{figure(statistics.median(each['ratios']))} × {each['title']}" for each in row["baselines"].values())
         lines.append(f"| {row['label']} | {headline(row)} | {ratios} |")
