@@ -24,6 +24,7 @@ class PeerClaimsTest {
             Claim next = random.nextBoolean() ? new Claim(false, 1, "peer", key, endpoint) : null;
 
             assertThat(claims.replace(key, next)).isSameAs(before);
+            assertThat(claims.get(key)).isSameAs(next);
             assertThat(claims.values())
                     .filteredOn(claim -> joined.contains(claim.endpoint().vni()))
                     .hasSize(claims.countIn(joined));
