@@ -30,30 +30,31 @@
   </scm>
 
   <modules>
-    <module>bom</module>
+    <module>packaging/bom</module>
     <module>vxlan-core</module>
     <module>gossip</module>
     <module>ipsec-gcm</module>
     <module>ipam</module>
-    <module>cluster</module>
+    <module>orchestration/cluster</module>
     <module>tcp</module>
     <module>lb</module>
-    <module>testkit</module>
+    <module>testing/testkit</module>
     <module>node</module>
-    <module>metrics</module>
-    <module>netty</module>
-    <module>nio</module>
-    <module>swarm</module>
-    <module>docker</module>
-    <module>runners</module>
-    <module>engine-api</module>
+    <module>adapters/metrics</module>
+    <module>adapters/netty</module>
+    <module>adapters/nio</module>
+    <module>orchestration/swarm</module>
+    <module>adapters/docker</module>
+    <module>orchestration/runners</module>
+    <module>adapters/engine-api</module>
     <module>daemon</module>
     <module>agent</module>
     <module>cli</module>
     <module>examples</module>
     <module>benchmarks</module>
-    <module>compatibility</module>
-    <module>interop</module>
+    <module>testing/architecture</module>
+    <module>testing/compatibility</module>
+    <module>testing/interop</module>
   </modules>
 
   <properties>
@@ -633,11 +634,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Builds the Debian package, archive and image of overlay-node, with a Java runtime, in packages/target:
-               mvn -Ppackages,program -pl packages -am package -->
+      <!-- Builds the Debian package, archive and image of overlay-node, with a Java runtime, in packaging/target:
+               mvn -Ppackages,program -pl packaging -am package -->
       <id>packages</id>
       <modules>
-        <module>packages</module>
+        <module>packaging</module>
       </modules>
     </profile>
     <profile>

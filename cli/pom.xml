@@ -77,17 +77,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- ArchitectureTest checks the dependencies of all modules. -->
-      <groupId>io.dunlin</groupId>
-      <artifactId>netty</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dunlin</groupId>
-      <artifactId>nio</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -1,4 +1,4 @@
-# Sourced by packages/build: creates the container image, as an archive in the OCI image layout 1.1. The archive also
+# Sourced by packaging/build: creates the container image, as an archive in the OCI image layout 1.1. The archive also
 # contains a manifest.json, which Docker needs before version 25.
 #
 # The image contains only what the program needs: one shell for the launcher, and no package manager. Jib is not used,
@@ -76,7 +76,7 @@ config=$(add_blob <<JSON
     }
   },
   "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum "$staged/layer.tar" | cut -d' ' -f1)"]},
-  "history": [{"created": "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)", "created_by": "packages/build"}]
+  "history": [{"created": "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)", "created_by": "packaging/build"}]
 }
 JSON
 )

@@ -19,9 +19,11 @@
           <baseDir>${project.basedir}/..</baseDir>
           <java>
             <includes>
-              <include>*/src/*/java/**/*.java</include>
-              <include>interop/*/*/src/*/java/**/*.java</include>
+              <include>**/src/*/java/**/*.java</include>
             </includes>
+            <excludes>
+              <exclude>**/target/**</exclude>
+            </excludes>
             <palantirJavaFormat>
               <version>2.103.0</version>
             </palantirJavaFormat>

@@ -46,10 +46,9 @@ stale() {
     [ ! -e "$home/$module/target/.build-began" ] || return 0 # An interrupted build may have left a truncated jar.
     [ -z "${with_agent:-}" ] || [ -f "$home/$AGENT_JAR" ] || return 0
     local sources=("$home/pom.xml") other
-    for other in "$home"/*/; do
+    for other in "$home"/*/ "$home"/{adapters,orchestration}/*/ "$home"/testing/testkit/; do
         case $module:$other in
             benchmarks:*/cli/ | benchmarks:*/examples/ | examples:*/benchmarks/) continue ;; # Not a dependency.
-            *:*/packages/ | *:*/interop/) continue ;; # These use the jar.
         esac
         sources+=("$other"pom.xml "$other"src/main)
     done

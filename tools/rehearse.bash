@@ -1,4 +1,4 @@
-# A training run for the JVM's class caches. Sourced by ./overlay-node and packages/record-classes, which set $jdk, $jar
+# A training run for the JVM's class caches. Sourced by ./overlay-node and packaging/record-classes, which set $jdk, $jar
 # and $jvm_flags.
 
 # rehearse node|manager FLAG... runs a node with additional JVM flags until it is warm; a manager then initializes a swarm.

@@ -47,6 +47,12 @@
               <!-- Tests are compiled on the class path, as they are run, because some read management beans that
                    the module does not require. -->
               <useModulePath>false</useModulePath>
+              <!-- The tests use the packet builders of testkit. That module depends on this one, so it cannot be a
+                   dependency, and its sources are compiled with the tests instead. -->
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../testing/testkit/src/main/java</root>
+              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

@@ -5,6 +5,7 @@
     <groupId>io.dunlin</groupId>
     <artifactId>dunlin</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cluster</artifactId>
   <name>Dunlin: cluster</name>

@@ -1,4 +1,4 @@
-# Sourced by packages/build: creates the Debian package from the staged files.
+# Sourced by packaging/build: creates the Debian package from the staged files.
 
 # In a Debian version, a tilde makes the snapshot sort before its release.
 debian_version=${version/-SNAPSHOT/\~SNAPSHOT}
@@ -12,7 +12,7 @@ ln -s ../lib/dunlin/overlay-node "$root/usr/bin/overlay-node"
 install -m 644 "$here/debian/node.yaml" "$root/etc/dunlin/node.yaml"
 install -m 644 "$here"/debian/{dunlin,dunlin-tasks}.service "$root/lib/systemd/system"
 install -m 644 "$here/debian/copyright" "$home/CHANGELOG.md" "$doc"
-install -D -m 755 "$home/cni/dunlin" "$root/usr/lib/cni/dunlin"
+install -D -m 755 "$home/adapters/cni/dunlin" "$root/usr/lib/cni/dunlin"
 install -D -m 644 "$here/debian/lintian-overrides" "$root/usr/share/lintian/overrides/dunlin"
 cat >"$doc/changelog" <<TEXT
 dunlin ($debian_version) unstable; urgency=medium

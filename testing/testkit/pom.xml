@@ -5,6 +5,7 @@
     <groupId>io.dunlin</groupId>
     <artifactId>dunlin</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>testkit</artifactId>
   <name>Dunlin: testkit</name>
@@ -17,26 +18,6 @@
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>vxlan-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-junit</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -36,13 +36,13 @@ def checkout(directory: pathlib.Path = HOME) -> list[str]:
 @functools.cache
 def earlier(version: str) -> list[str]:
     """Returns the command that runs the overlay-node of a stored release, of another checkout, or of a Git commit."""
-    if (HOME / "compatibility/programs" / version / "cli.jar").is_file():
+    if (HOME / "testing/compatibility/programs" / version / "cli.jar").is_file():
         return stored_release(version)
     if pathlib.Path(version, "overlay-node").is_file():
         return checkout(pathlib.Path(version).resolve())
     commit = run("git", "-C", str(HOME), "rev-parse", "--verify", "--quiet", version + "^{commit}", check=False).strip()
     if not commit:
-        raise RuntimeError(f'unknown version "{version}": expected a release in compatibility/programs, a checkout or a Git commit')
+        raise RuntimeError(f'unknown version "{version}": expected a release in testing/compatibility/programs, a checkout or a Git commit')
     directory = BUILT / commit
     if not (directory / ".exported").exists():
         directory.mkdir(parents=True, exist_ok=True)
@@ -58,8 +58,8 @@ def stored_release(version: str) -> list[str]:
     """Runs a release's own jars with its own JVM flags. Third-party libraries come from this checkout's jar, which is last."""
     checkout()
     java = run("bash", "-c", 'program=compare; . "$0"; find_jdk; echo "$jdk/bin/java"', str(HOME / "tools/launch.bash")).strip()
-    program = HOME / "compatibility/programs" / version
-    libraries = sorted((HOME / "compatibility/released" / version / "jars").glob("*.jar"))
+    program = HOME / "testing/compatibility/programs" / version
+    libraries = sorted((HOME / "testing/compatibility/released" / version / "jars").glob("*.jar"))
     jars = [program / "cli.jar", *libraries, HOME / "cli/target/overlay-node.jar"]
     return [java, f"@{program}/jvm.options", "--enable-native-access=ALL-UNNAMED", "-cp", os.pathsep.join(map(str, jars)),
             "io.dunlin.cli.Launch"]

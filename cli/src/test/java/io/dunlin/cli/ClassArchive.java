@@ -28,7 +28,7 @@ final class ClassArchive {
     private static final Path DIRECTORY = Path.of("target/class-archive").toAbsolutePath();
 
     /** The classes that an installed node loads at startup. The list does not cover the swarm. */
-    private static final Path RECORDED = Path.of("../packages/classes.list");
+    private static final Path RECORDED = Path.of("../packaging/classes.list");
 
     private static final Pattern ALSO_ARCHIVED = Pattern.compile(
             "(io/dunlin|io/microraft|picocli|javax/net|java/security|sun/security/(ssl|ec|x509|provider|util))/.*\\.class");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CniNamespaceTest {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Path PLUGIN = Path.of("../cni/dunlin").toAbsolutePath();
+    private static final Path PLUGIN = Path.of("../adapters/cni/dunlin").toAbsolutePath();
 
     @TempDir
     private Path directory;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
-/** Locates the clients of the Engine API: Debian's Docker CLI, and those that {@code docker/fetch-clients} unpacks. */
+/** Locates the clients of the Engine API: Debian's Docker CLI, and those that {@code adapters/docker/fetch-clients} unpacks. */
 final class EngineApiClients {
     /** The Engine API socket of a node on a {@link DockerHost}. */
     static final String NODE_SOCKET = "/run/dunlin/engine/docker.sock";
@@ -29,7 +29,7 @@ final class EngineApiClients {
         Optional<String> obstacle = DockerHost.obstacle("curl");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         for (Path client : clients) {
-            Assumptions.assumeTrue(Files.isExecutable(client), () -> client + " is missing: run docker/fetch-clients");
+            Assumptions.assumeTrue(Files.isExecutable(client), () -> client + " is missing: run adapters/docker/fetch-clients");
         }
     }
 }

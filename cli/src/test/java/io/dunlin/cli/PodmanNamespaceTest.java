@@ -75,7 +75,7 @@ class PodmanNamespaceTest {
                 network_backend = "cni"
                 cni_plugin_dirs = ["%2$s"]
                 """.formatted(
-                        home, Path.of("../cni").toAbsolutePath().normalize()));
+                        home, Path.of("../adapters/cni").toAbsolutePath().normalize()));
         Path log = home.resolve("node.log");
         var command = new ArrayList<>(List.of("bash", "-c", "exec \"$@\" > " + log + " 2>&1", "bash"));
         command.addAll(OwnProgram.command(

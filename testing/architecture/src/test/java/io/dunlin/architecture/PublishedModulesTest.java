@@ -23,7 +23,8 @@ import org.xml.sax.InputSource;
  * profile adds sources and Javadoc, and fails on any Javadoc warning.
  */
 class PublishedModulesTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Path.of("../..");
+    private static final String BOM = "packaging/bom";
 
     /** The elements that a module inherits from its parent, if it has one. */
     private static final List<String> INHERITED = List.of(
@@ -88,11 +89,11 @@ class PublishedModulesTest {
     void theBomHasThePublishedModulesAndNoOthers() throws Exception {
         var published = new ArrayList<String>();
         for (String module : texts(pom("."), "modules/module")) {
-            if (!module.equals("bom") && isPublished(module)) {
-                published.add(module);
+            if (!module.equals(BOM) && isPublished(module)) {
+                published.addAll(texts(pom(module), "artifactId"));
             }
         }
-        assertThat(texts(pom("bom"), "dependencyManagement/dependencies/dependency/artifactId"))
+        assertThat(texts(pom(BOM), "dependencyManagement/dependencies/dependency/artifactId"))
                 .containsExactlyInAnyOrderElementsOf(published);
     }
 

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps SECURITY.md from citing a test that was renamed or deleted. */
 class SecurityPageTest {
-    private static final Path PROJECT = Path.of("..");
+    private static final Path PROJECT = Path.of("../..");
     private static final Pattern CITATION = Pattern.compile("`(\\w+Test)(?:#(\\w+))?`");
 
     private static List<Path> testSources() throws IOException {
         var sources = new ArrayList<Path>();
-        try (var modules = Files.newDirectoryStream(PROJECT, module -> Files.isDirectory(module.resolve("src/test")))) {
-            for (Path module : modules) {
-                try (Stream<Path> files = Files.walk(module.resolve("src/test"))) {
+        try (Stream<Path> folders = Files.find(PROJECT, 4, (path, _) -> path.endsWith("src/test"))) {
+            for (Path folder : folders.toList()) {
+                try (Stream<Path> files = Files.walk(folder)) {
                     sources.addAll(files.toList());
                 }
             }

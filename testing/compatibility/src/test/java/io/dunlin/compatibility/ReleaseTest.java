@@ -48,7 +48,7 @@ class ReleaseTest {
             listed.put(sumAndFile[1], sumAndFile[0]);
         }
         assertThat(sums(folder))
-                .as("The files in %s must not change. Add new names to compatibility/typed.txt", folder)
+                .as("The files in %s must not change. Add new names to testing/compatibility/typed.txt", folder)
                 .isEqualTo(listed);
     }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param name the path relative to the project's root
  */
 record Page(String name, String text) {
-    static final Path PROJECT = Path.of("..");
+    static final Path PROJECT = Path.of("../..");
 
     private static final Pattern FENCE = Pattern.compile("(?ms)^ *```(\\w*) *([^\n]*)\n(.*?)^ *```$");
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Javac;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +48,6 @@ class SnippetsTest {
             "io.netty.bootstrap",
             "io.netty.channel");
 
-    private static final Pattern EXPORT = Pattern.compile("(?m)^ *exports ([\\w.]+);");
     private static final Pattern PACKAGE_REFERENCE = Pattern.compile("\\bio\\.dunlin(\\.[a-z]\\w*)+");
     private static final Pattern CLASS = Pattern.compile("(?m)^public (?:final )?class (\\w+)");
 
@@ -141,18 +142,12 @@ class SnippetsTest {
     }
 
     /** Returns the packages that the project's modules export to everyone. */
-    private static List<String> exportedPackages() throws IOException {
-        var packages = new ArrayList<String>();
-        try (Stream<Path> modules = Files.list(Page.PROJECT)) {
-            for (Path module : modules.toList()) {
-                Path descriptor = module.resolve("src/main/java/module-info.java");
-                if (Files.exists(descriptor)) {
-                    EXPORT.matcher(Files.readString(descriptor))
-                            .results()
-                            .forEach(export -> packages.add(export.group(1)));
-                }
-            }
-        }
-        return packages;
+    private static List<String> exportedPackages() {
+        return ModuleFinder.of(ClassPath.modules().toArray(Path[]::new)).findAll().stream()
+                .flatMap(module -> module.descriptor().exports().stream())
+                .filter(export -> !export.isQualified())
+                .map(ModuleDescriptor.Exports::source)
+                .sorted()
+                .toList();
     }
 }

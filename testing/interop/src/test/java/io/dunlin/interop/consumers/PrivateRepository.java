@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Maven has a feature for this, {@code maven.repo.local.tail}, only from version 3.9.
  */
 final class PrivateRepository {
-    private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
 
     private final Path directory;
     private final String version = Objects.requireNonNull(System.getProperty("dunlin.version"), "dunlin.version");
@@ -34,10 +34,9 @@ final class PrivateRepository {
         linkAllExcept("dunlin", shared.resolve("io"), Files.createDirectories(this.directory.resolve("io")));
         uninstall();
         Files.copy(PROJECT.resolve("pom.xml"), file("dunlin", "pom"));
-        Files.copy(PROJECT.resolve("bom/pom.xml"), file("bom", "pom"));
+        Files.copy(PROJECT.resolve("packaging/bom/pom.xml"), file("bom", "pom"));
         for (String module : modules) {
-            Files.copy(PROJECT.resolve(module).resolve("pom.xml"), file(module, "pom"));
-            installJar(module);
+            install(module);
         }
     }
 
@@ -82,12 +81,13 @@ final class PrivateRepository {
     }
 
     /** Installs what this build has put on the test's class path, which cannot be left over from an earlier build. */
-    private void installJar(String module) throws IOException {
+    private void install(String module) throws IOException {
         Path built = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize())
-                .filter(entry -> entry.startsWith(PROJECT.resolve(module)))
+                .filter(entry -> entry.resolve("..").normalize().endsWith(Path.of(module, "target")))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("module " + module + " is not in this build: add -am"));
+        Files.copy(built.resolve("../../pom.xml").normalize(), file(module, "pom"));
         if (Files.isDirectory(built)) { // `mvn test` packages nothing
             String[] arguments = {"--create", "--file", jar(module).toString(), "-C", built.toString(), "."};
             assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments))

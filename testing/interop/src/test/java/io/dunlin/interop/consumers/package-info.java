@@ -1,4 +1,4 @@
-/** Tests that Dunlin works as a dependency of the applications in {@code interop/consumers}. */
+/** Tests that Dunlin works as a dependency of the applications in {@code testing/interop/consumers}. */
 @NullMarked
 package io.dunlin.interop.consumers;
 

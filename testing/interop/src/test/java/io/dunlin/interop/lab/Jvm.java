@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Jvm {
     /** The agent's jar. Tests run in the directory of their module. */
     public static final Path AGENT_JAR =
-            Path.of("../agent/target/dunlin-agent.jar").toAbsolutePath().normalize();
+            Path.of("../../agent/target/dunlin-agent.jar").toAbsolutePath().normalize();
 
     /** The JDK that runs the JVMs under test. */
     public static final Path JAVA_HOME =
@@ -94,7 +94,7 @@ public final class Jvm {
         command.addAll(options);
         if (agentOptions != null) {
             if (!Files.exists(AGENT_JAR)) {
-                throw new IllegalStateException(AGENT_JAR + " does not exist: run mvn -pl interop -am verify");
+                throw new IllegalStateException(AGENT_JAR + " does not exist: run mvn -pl testing/interop -am verify");
             }
             command.add("-javaagent:" + readable(AGENT_JAR) + (agentOptions.isEmpty() ? "" : "=" + agentOptions));
         }
