@@ -39,6 +39,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For the API of AgentCaller. -->
+      <groupId>io.dunlin</groupId>
+      <artifactId>agent</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Needed by the released jars of gossip and netty. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * A release, as archived in {@code released/VERSION}. The files of a release never change ({@link ReleaseTest}).
  * <pre>
  * jars/         the library's modules
- * state/        the state files of two nodes
+ * class-path/   the API of the artifacts that are not modules, since 0.3.0
+ * state/        the state files of nodes without a swarm; state.txt and policies.txt list their contents
  * state/swarm/  the state files and backup of a swarm; swarm.txt lists their contents
  * typed.txt     the commands, keys and output fields that this release introduced
  * SHA256SUMS    the checksums of all other files
@@ -50,6 +51,12 @@ public record Release(Path folder) {
 
     public List<Path> jars() {
         return entries(folder.resolve("jars"));
+    }
+
+    /** Returns the jars with the API that is outside modules. */
+    public List<Path> classPathJars() {
+        Path directory = folder.resolve("class-path");
+        return Files.exists(directory) ? entries(directory) : List.of();
     }
 
     public Path state() {

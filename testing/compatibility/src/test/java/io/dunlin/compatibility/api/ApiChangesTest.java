@@ -288,4 +288,24 @@ class ApiChangesTest {
                 .containsExactly(
                         "gone: a.A", "gone: module m exports a", "gone: module m requires transitive java.sql");
     }
+
+    @Test
+    void reportsNewRecordsAndOpenClassesUnlessTheirExportIsQualified(@TempDir Path directory) throws IOException {
+        var before = directory.resolve("before");
+        var after = directory.resolve("after");
+        var sources = new HashMap<>(Map.of(
+                "module-info.java", "module m { exports a; exports b to java.sql; }",
+                "a/Released.java", "package a; public record Released() {}",
+                "b/Plumbing.java", "package b; public class Plumbing {}"));
+        Javac.compile(sources, List.of(), before);
+        sources.put("a/Pair.java", "package a; public record Pair(int x, int y) {}");
+        sources.put("a/Open.java", "package a; public class Open {}");
+        sources.put("a/Closed.java", "package a; public final class Closed {}");
+        sources.put("a/Listener.java", "package a; public interface Listener {}");
+        sources.put("b/Internal.java", "package b; public record Internal() {}");
+        Javac.compile(sources, List.of(), after);
+        assertThat(ApiChanges.newTypesThatCannotGrow(
+                        ApiSurface.of(List.of(before), List.of()), ApiSurface.of(List.of(after), List.of())))
+                .containsExactly("new: a.Open can be extended", "new: a.Pair is a record");
+    }
 }

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
     static final String EXTENSIBLE = "can be extended";
     static final String SEALED = "is sealed, with every case known";
+    static final String RECORD = "is a record";
+    static final String CLASS = "is a class";
     static final String ENUM = "is an enum";
 
     /**
@@ -40,12 +42,8 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
      * @param libraries the dependencies of the modules
      */
     static ApiSurface of(Collection<Path> modules, Collection<Path> libraries) throws IOException {
-        var urls = new ArrayList<URL>();
-        for (Path path : Stream.concat(modules.stream(), libraries.stream()).toList()) {
-            urls.add(url(path));
-        }
         var surface = new ApiSurface(new HashSet<>(), new HashSet<>(), new HashSet<>());
-        try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (var loader = loader(modules, libraries)) {
             Set<ModuleReference> found =
                     ModuleFinder.of(modules.toArray(Path[]::new)).findAll();
             var hidden = new HashSet<String>();
@@ -61,8 +59,32 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
         return surface;
     }
 
-    private static URL url(Path path) throws MalformedURLException {
-        return path.toUri().toURL();
+    /**
+     * Reads the API of classes that are not in a module. A class that does not exist contributes nothing.
+     *
+     * @param files the names of the class files, as in a jar
+     * @param ours the jars or directories that hold them, and Dunlin's modules
+     */
+    static ApiSurface ofClasses(Collection<String> files, Collection<Path> ours, Collection<Path> libraries)
+            throws IOException {
+        var surface = new ApiSurface(new HashSet<>(), new HashSet<>(), new HashSet<>());
+        try (var loader = loader(ours, libraries)) {
+            for (String file : files) {
+                if (loader.findResource(file) != null) {
+                    surface.read(load(file, loader), new VisibleTypes(Set.of()));
+                }
+            }
+        }
+        return surface;
+    }
+
+    private static URLClassLoader loader(Collection<Path> ours, Collection<Path> libraries)
+            throws MalformedURLException {
+        var urls = new ArrayList<URL>();
+        for (Path path : Stream.concat(ours.stream(), libraries.stream()).toList()) {
+            urls.add(path.toUri().toURL());
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     private static List<String> exported(ModuleDescriptor module) {
@@ -147,7 +169,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
                         ? "is an annotation"
                         : type.isInterface()
                                 ? "is an interface"
-                                : type.isEnum() ? ENUM : type.isRecord() ? "is a record" : "is a class");
+                                : type.isEnum() ? ENUM : type.isRecord() ? RECORD : CLASS);
         details.add("has type parameters " + TypeText.parameters(type));
         if (type.isRecord()) {
             // A record pattern lists all components in order.
