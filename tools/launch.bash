@@ -1,6 +1,7 @@
 # Finds a JDK, and builds a module's jar if it is missing or older than its sources. Sourced by ./overlay-node and the
 # benchmark scripts. The caller sets $program (its name in messages), $home (the checkout), $module and $jar, and then
 # calls `prepare`, which sets $jdk. If the caller also sets $with_agent, the Java agent is built as well.
+# shellcheck disable=SC2154 # The caller sets these variables.
 
 readonly NEEDED=25 AGENT_JAR=agent/target/dunlin-agent.jar
 
@@ -18,23 +19,30 @@ release_of() {
     echo "${version:-0}"
 }
 
+# Prints the home of the java in PATH, or nothing.
+jdk_on_path() {
+    local java
+    java=$(command -v java) || return 0
+    dirname "$(dirname "$(readlink -f "$java")")"
+}
+
 # Sets $jdk to the first JDK that is recent enough.
 find_jdk() {
     local candidates=() candidate on_path
+    [ -z "${JAVA25_HOME:-}" ] || candidates+=("$JAVA25_HOME")
     [ -z "${JAVA_HOME:-}" ] || candidates+=("$JAVA_HOME")
-    if on_path=$(command -v java); then
-        candidates+=("$(dirname "$(dirname "$(readlink -f "$on_path")")")")
-    fi
+    on_path=$(jdk_on_path)
+    [ -z "$on_path" ] || candidates+=("$on_path")
     candidates+=(/usr/lib/jvm/* /opt/* /opt/java/* "$HOME"/.jdks/* "$HOME"/.sdkman/candidates/java/*
         /Library/Java/JavaVirtualMachines/*/Contents/Home)
     for candidate in "${candidates[@]}"; do
         if [ -x "$candidate/bin/javac" ] && [ "$(release_of "$candidate")" -ge $NEEDED ]; then
-            jdk=$candidate
+            jdk=$(cd "$candidate" && pwd) # Maven runs in another directory.
             return
         fi
     done
-    fail "needs a JDK $NEEDED or newer, and found none in JAVA_HOME, on the PATH, in /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman or" \
-        "/Library/Java: install one (https://adoptium.net, or apt-get install openjdk-$NEEDED-jdk) or set JAVA_HOME"
+    fail "needs a JDK $NEEDED or newer, and found none in JAVA25_HOME, JAVA_HOME, PATH, /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman or" \
+        "/Library/Java: run $(dirname "${BASH_SOURCE[0]}")/fetch-jdk, which downloads one without root, or set JAVA25_HOME"
 }
 
 # A hook that the caller may redefine.
@@ -68,17 +76,24 @@ show_progress() {
     done >"$1"
 }
 
+# Sets the environment in which Maven compiles with $jdk, wherever that is.
+export_jdk() {
+    local own=${JAVA_HOME:-$(jdk_on_path)}
+    export JAVA25_HOME=$jdk
+    # Maven keeps its usual Java if that is recent enough, because that one may hold the certificate of a proxy.
+    [ "$(release_of "$own")" -ge 17 ] || export JAVA_HOME=$jdk
+}
+
 run_maven() (
-    cd "$home"
-    # Maven finds the JDK for the compiler by itself, but needs some Java to run on.
-    command -v java >/dev/null || export JAVA_HOME=$jdk
-    mvn -B -pl "$module${with_agent:+,agent}" -am package -Pprogram 2>&1
+    cd "$home" || exit
+    export_jdk
+    mvn -B -pl "$module${with_agent:+,agent}" -am package -DskipTests -Dmaven.source.skip 2>&1
 )
 
 build() {
     command -v mvn >/dev/null || fail "must be built first, which needs Maven 3.8 or newer: apt-get install maven"
     local began=$SECONDS stamp=$home/$module/target/.build-began log=$home/$module/target/.build.log
-    echo "$program: building (about two minutes the first time, and again when sources change) ..." >&2
+    echo "$program: building (a minute or two the first time, and again when sources change) ..." >&2
     touch "$stamp"
     rm -f "$jar" "$home/$module/target/${jar##*/}" # A truncated jar would fail the build that replaces it.
     [ -z "${with_agent:-}" ] || rm -f "$home/$AGENT_JAR"

@@ -30,7 +30,7 @@ public final class Premain {
             exit(
                     BAD_INPUT,
                     "the agent needs Java " + MIN_JAVA_VERSION + " or newer, but this is Java " + version + " ("
-                            + System.getProperty("java.home") + ")");
+                            + System.getProperty("java.home") + "); in a checkout, tools/fetch-jdk downloads one");
         } else if (FIRST_OPTIONS.isEmpty()) {
             FIRST_OPTIONS.add(options);
             launch(options, instrumentation);

@@ -16,7 +16,7 @@ public final class Launch {
             System.err.println(
                     "overlay-node needs Java " + MIN_JAVA_VERSION + " or newer, but this is Java " + version + " ("
                             + System.getProperty("java.home")
-                            + "): run ./overlay-node, which finds a suitable JDK, or set JAVA_HOME");
+                            + "): run ./overlay-node, which finds a suitable JDK; tools/fetch-jdk downloads one");
             System.exit(2);
         }
         Class.forName("io.dunlin.cli.Main").getMethod("main", String[].class).invoke(null, (Object) arguments);

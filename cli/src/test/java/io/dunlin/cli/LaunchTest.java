@@ -32,7 +32,9 @@ class LaunchTest {
 
         assertThat(process.exitValue()).isEqualTo(2);
         assertThat(said.lines()).hasSize(1);
-        assertThat(said).startsWith("overlay-node needs Java 25 or newer, but this is Java ");
+        assertThat(said)
+                .startsWith("overlay-node needs Java 25 or newer, but this is Java ")
+                .contains("tools/fetch-jdk");
     }
 
     /** A node starts quickly because it loads few classes, and none of the gossip command's libraries. */
