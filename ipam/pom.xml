@@ -76,6 +76,8 @@
       <id>pit</id>
       <properties>
         <pit.classes>io.dunlin.ipam.*</pit.classes>
+        <!-- Pitest reads this filter too, and needs the slow property tests. -->
+        <excludedGroups />
       </properties>
       <build>
         <plugins>
@@ -101,6 +103,7 @@
               <excludedTestClasses>
                 <param>io.dunlin.ipam.*FuzzTest</param>
                 <param>io.dunlin.ipam.*ScaleTest</param>
+                <param>io.dunlin.ipam.*MemoryTest</param>
               </excludedTestClasses>
               <jvmArgs>
                 <jvmArg>-Djqwik.tries.default=15</jvmArg>

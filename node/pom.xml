@@ -9,10 +9,6 @@
   <artifactId>node</artifactId>
   <name>Dunlin: node</name>
   <description>An embeddable overlay node</description>
-  <properties>
-    <!-- The address simulation takes four times as long without the optimizing compiler. -->
-    <tests.jvm />
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * advertises an address on which nothing listens, so it is outbound-only.
  */
 @Timeout(120)
+@Tag("slow")
 class PathCommandsTest {
     private static final String PREFIX = "127.0.143.";
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();

@@ -28,6 +28,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -164,6 +165,7 @@ class ServiceCommandsTest {
         assertThat(node.swarm().service(null, "web").labels()).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void waitingEndsWhenTheServiceHasConverged() throws IOException {
         Result created = node.run("service create --name web --replicas 2" + WAIT + "v1");
@@ -185,6 +187,7 @@ class ServiceCommandsTest {
         assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v2 ");
     }
 
+    @Tag("slow")
     @Test
     void aBadUpdateExitsWithAnError() {
         node.ok("service create --name web --replicas 2" + WAIT + "v1");

@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Class loading dominates a node's startup time and memory, and a single static field can load hundreds of classes. */
 class StartClassesTest {
 
+    @Tag("slow")
     @Test
     void anIdleNodeLoadsNoJsonMapperNoNettyAndNoTls(@TempDir Path directory) throws IOException {
         assertThat(classesAtTheStart(directory, """

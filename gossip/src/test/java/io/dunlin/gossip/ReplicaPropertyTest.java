@@ -13,12 +13,14 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tests one owner and several replicas that keep few tombstones and exchange ranges that are reordered, delayed,
  * duplicated and fragmented. The model is the owner's rows at each version.
  */
+@Tag("slow")
 class ReplicaPropertyTest {
     private static final OwnerRows.ChangeListener IGNORE_CHANGES = (before, after) -> {};
 

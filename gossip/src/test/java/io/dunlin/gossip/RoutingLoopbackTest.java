@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +51,7 @@ class RoutingLoopbackTest {
         return member.gossip().routing().orElseThrow();
     }
 
+    @Tag("slow")
     @Test
     void aMemberThatAdvertisesTheWrongPortWorksThroughItsHomeNodes() throws Exception {
         var wrongPort = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Under arbitrary network and member faults, all members eventually see the owners' rows, and the changes reported to
  * watchers add up to the visible rows. The model is one map per owner.
  */
+@Tag("slow")
 class TableConvergencePropertyTest {
     private static final List<String> TABLES = List.of("endpoint", "node");
 

@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests tables over loopback with real sockets. */
+@Tag("slow")
 class TablesLoopbackTest {
     private static final int ROWS = 100_000;
 

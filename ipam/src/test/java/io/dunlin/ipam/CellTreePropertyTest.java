@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares a cell tree with a sorted set. */
@@ -25,6 +26,7 @@ class CellTreePropertyTest {
 
     private static final int STEPS = 40;
 
+    @net.jqwik.api.Tag("slow")
     @Property
     void equalsASortedSet(@ForAll long seed, @ForAll @IntRange(min = 15, max = 64) int bits) {
         var random = new SplittableRandom(seed);
@@ -113,6 +115,7 @@ class CellTreePropertyTest {
         return Math.max(longest, to + 1 - begin);
     }
 
+    @Tag("slow")
     @Test
     void aFullTreeIsNoLargerThanAnEmptyOne() {
         var tree = new CellTree(24);

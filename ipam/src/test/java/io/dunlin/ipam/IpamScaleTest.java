@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the heap usage of full pools. The benchmarks measure speed. */
@@ -50,6 +51,7 @@ class IpamScaleTest {
         assertThat(state.usage().getFirst().free()).isZero();
     }
 
+    @Tag("slow")
     @Test
     void aFullSubnetTakesNextToNothingAndOneWithHolesAFifthOfAByteForEachAddress() {
         long before = used();

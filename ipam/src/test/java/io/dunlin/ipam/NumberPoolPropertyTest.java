@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares every result of a pool with a slow model, over half a million random requests (ten million with -Plong). */
@@ -35,6 +36,7 @@ class NumberPoolPropertyTest {
         }
     }
 
+    @Tag("slow")
     @Property
     void agreesWithTheSlowModel(@ForAll long seed) {
         var random = new SplittableRandom(seed);

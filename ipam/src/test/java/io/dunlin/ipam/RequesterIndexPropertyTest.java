@@ -14,11 +14,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Compares the index with a hash map. */
 class RequesterIndexPropertyTest {
+    @Tag("slow")
     @Property
     void equalsAHashMap(@ForAll long seed) throws IOException {
         var random = new SplittableRandom(seed);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the serialized state. {@code state-1.bin} is a golden file of format version 1, and must not change. */
@@ -71,6 +72,7 @@ class StateFormatTest {
     }
 
     /** Flipping any single bit must either be rejected, or yield a state that re-encodes to the same bytes. */
+    @Tag("slow")
     @Test
     void singleBitFlipIsRejectedOrRoundTrips() {
         byte[] whole = SampleLog.applied().toBytes();

@@ -10,6 +10,7 @@ import io.dunlin.ipam.Refusal.InUse;
 import io.dunlin.ipam.Refusal.NotHeld;
 import io.dunlin.ipam.Refusal.Overlaps;
 import io.dunlin.ipam.Result.Refused;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ class SubnetPoolsTest {
     }
 
     /** This takes about a second. If requesters were not comparable, every map lookup would scan all of them. */
+    @Tag("slow")
     @Test
     @Timeout(30)
     void requestersWithCollidingHashesAreFoundQuickly() {

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Compares the allocation of pool subnets, and of subnets of any size inside and outside the pools, with a slow model.
@@ -18,6 +19,7 @@ import net.jqwik.api.Property;
 class SubnetsPropertyTest {
     private static final int STEPS = 600;
 
+    @Tag("slow")
     @Property
     void agreesWithTheSlowModel(@ForAll long seed) throws MalformedStateException {
         var random = new SplittableRandom(seed);

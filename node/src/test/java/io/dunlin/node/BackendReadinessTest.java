@@ -18,11 +18,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that readiness reaches other nodes, and applies to virtual IPs, published ports and DNS. */
 @Timeout(120)
+@Tag("slow")
 class BackendReadinessTest {
     private static final String HOST = "127.0.141.1";
     private static final int MESH_PORT = 28_141;

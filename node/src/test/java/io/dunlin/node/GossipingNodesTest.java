@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -151,6 +152,7 @@ class GossipingNodesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aNodeWhoseMemberDiesSilentlyKeepsItsRoutesAtTheOthers() throws Exception {
         try (var a = start("a", "127.0.8.1");

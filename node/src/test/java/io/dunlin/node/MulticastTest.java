@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +211,7 @@ class MulticastTest {
                         problem.subject().contains("far") && problem.detail().contains("more than 256")));
     }
 
+    @Tag("slow")
     @Test
     void accessRulesApplyToEachMemberAndDenialsAreNotAnswered() throws Exception {
         two.policies().set("db", AccessPolicy.allowFrom("endpoint=sender:1/udp"));

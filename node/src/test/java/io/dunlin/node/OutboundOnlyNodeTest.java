@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * check because it advertises an address at which a socket discards everything.
  */
 @Timeout(180)
+@Tag("slow")
 class OutboundOnlyNodeTest {
     private static final String BLACK_HOLE = "127.0.46.9";
     private static final NodeOptions REACHABLE = NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy());

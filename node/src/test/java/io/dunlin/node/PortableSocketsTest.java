@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that overlay sockets work in an unprivileged JVM without native access, as on operating systems other than
  * Linux.
  */
+@Tag("slow")
 class PortableSocketsTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class SharedAddressTest {
         node.close();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"PORTABLE,false", "PORTABLE,true", "LINUX,false", "LINUX,true"})
     void threeNodesOnOneAddressReachEachOtherAndAnOrdinaryNode(SocketKind kind, boolean encrypted) throws Exception {
@@ -233,6 +235,7 @@ class SharedAddressTest {
                 .contains(7946);
     }
 
+    @Tag("slow")
     @Test
     void aCrashedNodeReturnsOnOtherPortsWhileAnotherNodeHasItsOldOnes() throws Exception {
         isEncrypted = true;

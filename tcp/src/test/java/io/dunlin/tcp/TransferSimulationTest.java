@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * seed.
  */
 class TransferSimulationTest {
+    private static final int FIRST_HISTORIES = 20;
     private static final int HISTORIES = Boolean.getBoolean("dunlin.long") ? 10_000 : 200;
     private static final int PORT = 80;
     private static final long LIMIT = Duration.ofHours(2).toNanos();
@@ -66,7 +68,17 @@ class TransferSimulationTest {
 
     @Test
     void aFaultyPathDelaysButLosesNoData() {
-        for (long seed = 1; seed <= HISTORIES; seed++) {
+        transferOverFaultyPaths(1, FIRST_HISTORIES);
+    }
+
+    @Tag("slow")
+    @Test
+    void manyFaultyPathsLoseNoData() {
+        transferOverFaultyPaths(FIRST_HISTORIES + 1, HISTORIES);
+    }
+
+    private void transferOverFaultyPaths(long firstSeed, long lastSeed) {
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
             var random = new Random(seed);
             var weather = new Conditions(
                     random.nextLong(50_000_000),

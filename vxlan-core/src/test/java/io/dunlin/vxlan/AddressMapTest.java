@@ -12,6 +12,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AddressMapTest {
@@ -190,6 +191,7 @@ class AddressMapTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void holdsAMillionEntries() {
         int count = 1_000_000;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -92,6 +93,7 @@ class SocketRulesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void addressesWithoutARouteOrAnOwnerFailBeforeTheConnectTimeout() {
         for (String address : List.of("10.1.0.3", "10.0.0.99")) {

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,7 @@ class NodeFileTest {
                 .isEqualTo("node.yaml:1: nested deeper than 16 levels");
     }
 
+    @Tag("slow")
     @Test
     void readsAFileOfTheMaximumSize() {
         String largest = GOOD + "#".repeat(YamlReader.MAX_BYTES - GOOD.length());

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class DaemonEngineApiTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void oneSocketServesTheWholeLifeOfAMembership() throws IOException {
         try (var _ = start(1);

@@ -33,11 +33,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a node that joins a cluster for the duration of one command, on loopback addresses. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class TemporaryNodeTest {
     /** A non-default port, which the temporary node has to learn from the cluster. */
     private static final int DATA_PATH_PORT = 14_789;

@@ -50,6 +50,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * trace, or can afterwards be listed, scheduled, reloaded and removed. The name of a failing test shows its seed, and {@code -Ddunlin.seeds=N} runs more.
  */
 @Timeout(120)
+@Tag("slow")
 class GeneratedSpecsPropertyTest {
     private static final int REQUESTS = 250;
 

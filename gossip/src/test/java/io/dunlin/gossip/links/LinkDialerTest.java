@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -48,6 +49,7 @@ class LinkDialerTest {
         });
     }
 
+    @Tag("slow")
     @Test
     void skipsClosedAndSilentAddressesAndRemembersWhatWorked() throws Exception {
         LinkedMember a = member("a");
@@ -128,6 +130,7 @@ class LinkDialerTest {
                         "Proxy-Authorization: Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
     }
 
+    @Tag("slow")
     @Test
     void aSilentProxyDoesNotDelayTheResultForAnOlderNode() throws Exception {
         HttpProxy silent = HttpProxy.parse(resources.server(_ -> {}).toString(), "");

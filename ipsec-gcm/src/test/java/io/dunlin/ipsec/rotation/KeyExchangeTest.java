@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what the key exchange between nodes a and b protects against a third member, the relay. */
+@Tag("slow")
 class KeyExchangeTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration SECONDS = Duration.ofSeconds(3);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class RotationCostTest {
      */
     private static final int MOST_WAITING_PER_NODE = 4;
 
+    @Tag("slow")
     @Test
     void aTurnCostsSevenMessagesForEachPeer() {
         measure(60);

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipsec.rotation.RotationSimulation.Versions;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks the guarantees of key rotation on simulated clusters: a rotation loses no packet, no packet is accepted twice,
@@ -15,17 +17,26 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class RotationSimulationTest {
     @ParameterizedTest
+    @EnumSource
+    void losesNothingInAShortRun(Versions versions) {
+        assertThat(holds(1, 3, 30, versions)).isNotEmpty();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
     @CsvSource({"1, 3, 70", "2, 4, 60", "3, 5, 40", "4, 8, 30"})
     void losesNothingThroughTwoHundredRotations(long seed, int nodes, int rotations) {
         assertThat(holds(seed, nodes, rotations, Versions.OLD)).containsExactly(KeyProtection.SHARED);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"5, 3, 70", "6, 5, 40"})
     void losesNothingWithSignedKeyExchanges(long seed, int nodes, int rotations) {
         assertThat(holds(seed, nodes, rotations, Versions.SIGNED)).containsExactly(KeyProtection.SIGNED);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"9, 3, 60", "10, 5, 30"})
     void losesNothingThroughUpgradesAndDowngrades(long seed, int nodes, int rotations) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ class PagesPropertyTest {
     private static final int MANY = 100_000;
 
     /** Applies a sequence of changes at the given indexes, and publishes every tenth version. */
+    @Tag("slow")
     @Property
     void publishedVersionsNeverChange(@ForAll @Size(max = 200) List<@IntRange(max = SIZE - 1) Integer> indexes) {
         var published = new ArrayList<PagedArray<Integer>>();

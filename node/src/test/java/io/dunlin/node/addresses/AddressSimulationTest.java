@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,11 +77,19 @@ class AddressSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @ValueSource(longs = {1, 2})
     void noAddressIsDuplicatedOrLeakedDespiteLossAndCrashes(long seed) throws IOException {
         assertNoAddressIsDuplicatedOrLeaked(seed, NAMES, STEPS);
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(longs = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    void noAddressIsDuplicatedOrLeakedWithMoreSeeds(long seed) throws IOException {
+        assertNoAddressIsDuplicatedOrLeaked(seed, NAMES, STEPS);
+    }
+
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1, 7", "2, 7", "3, 12", "4, 12", "5, 20", "6, 20"})
     void noAddressIsDuplicatedOrLeakedInLargerClusters(long seed, int nodes) throws IOException {

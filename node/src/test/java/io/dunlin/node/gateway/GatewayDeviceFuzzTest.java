@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,6 +44,7 @@ class GatewayDeviceFuzzTest {
         take(data);
     }
 
+    @Tag("slow")
     @Test
     void survivesThousandsOfRandomOnes() throws IOException {
         var random = new Random(31);

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -521,6 +522,7 @@ class ClusterKeysTest {
         assertThat(node("a").errors.snapshot()).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void aLargeClusterRotatesWithoutLosingAssociationsAndThenRarelyVisitsItsMembers() throws IOException {
         start(IntStream.range('0', '0' + 64).mapToObj(Character::toString).toArray(String[]::new));

@@ -9,6 +9,7 @@ import io.dunlin.node.workers.WorkerLoop;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ class MeshWarmUpTest {
         return new MeshWarmUp(loop, System::nanoTime, new Random(1));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void runsToCompletion(boolean linux) throws IOException {

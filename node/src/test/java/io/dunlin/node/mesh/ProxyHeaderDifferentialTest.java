@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -108,6 +109,7 @@ class ProxyHeaderDifferentialTest {
         compareDamaged(valid, new byte[] {0, 1, 2, 3, 4, 5, 10, 12, 13, 0x11, 0x12, 0x18, 0x21, 0x31, -1});
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -27,12 +27,14 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
  * Checks that the output of each AEAD engine, decrypted by the JDK, is byte-identical to that of an unencrypted
  * network. Covers ordinary packets, GSO packets and held packets.
  */
+@Tag("slow")
 class EncryptedSegmentsPropertyTest {
     private static final int SECRET = 7;
     private static final int PLAIN = 8;

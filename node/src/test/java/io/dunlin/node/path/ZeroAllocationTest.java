@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -46,6 +47,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** Checks that the warmed-up data path allocates nothing per packet, using the JVM's per-thread allocation counter. */
+@Tag("slow")
 class ZeroAllocationTest {
     /** Cached, because looking up the bean allocates. */
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -29,12 +29,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the routes with a brute-force model after each random step. The steps add, update, remove, retain and forget
  * rows, open and close networks, and take and release addresses.
  */
+@Tag("slow")
 class GossipedPeersPropertyTest {
     private static final int STEPS = 200;
     private static final List<String> OWNERS = List.of("a", "b", "c");

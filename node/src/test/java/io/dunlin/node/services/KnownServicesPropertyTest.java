@@ -34,12 +34,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Compares the service table with a brute-force model after each random step, and checks that watchers see every
  * change. The steps add, update, remove, retain and forget service rows with conflicting names and VIPs, add and remove
  * backends, and close and reopen the network.
  */
+@Tag("slow")
 class KnownServicesPropertyTest {
     private static final int STEPS = 200;
     private static final Vni VNI = new Vni(7);

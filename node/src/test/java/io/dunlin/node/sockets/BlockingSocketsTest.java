@@ -31,6 +31,7 @@ import java.util.concurrent.FutureTask;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,7 @@ class BlockingSocketsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void addressesWithoutARouteOrAnOwnerFailWithoutATimeout() {
         assertThatThrownBy(() -> client.socketFactory().createSocket("10.1.0.3", 80))
@@ -209,6 +211,7 @@ class BlockingSocketsTest {
         assertThat(packets.read(ByteBuffer.allocate(1500), SOON)).isEqualTo(20 + 8 + 3);
     }
 
+    @Tag("slow")
     @Test
     void theKeepAliveOptionsDetectAPeerThatIsGone() throws Exception {
         Socket socket = connect();

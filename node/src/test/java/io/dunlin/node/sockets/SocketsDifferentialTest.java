@@ -20,6 +20,7 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code -Dsockets.seed=N} starts at another seed, and {@code -Dsockets.seeds=N} sets how many are run.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the overlay's sockets follow the JDK on Linux")
+@Tag("slow")
 class SocketsDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("sockets.seed", 1);
     private static final int SEEDS = Integer.getInteger("sockets.seeds", 8);

@@ -6,11 +6,13 @@ import io.dunlin.node.routes.PeerRoute.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Simulates every ordered pair of site types. All nodes behind NAT have the same private address. */
+@Tag("slow")
 class NatMatrixTest {
     enum Site {
         PUBLIC,

@@ -12,9 +12,11 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates the events that must move a pair to another path, and those that must not. */
+@Tag("slow")
 class PathFailoverTest {
     @Test
     void trafficMovesToLinksWhenUdpStopsAndBackWhenItReturns() {

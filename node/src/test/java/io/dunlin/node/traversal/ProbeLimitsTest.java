@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -140,6 +141,7 @@ class ProbeLimitsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aThousandSilentPeersCostNothingWhileIdleAndALimitedRateWhileInUse() {
         var counter = new Counter();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory swarm that users can run in their own tests. */
@@ -70,6 +71,7 @@ class MemorySwarmTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aLargeSwarmDoesNotGossipTheServicesOfItsManagersButListsTheirNodes() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
@@ -146,6 +148,7 @@ class MemorySwarmTest {
                 .orElse(0);
     }
 
+    @Tag("slow")
     @Test
     void keepsRunningWithoutAPartitionedNode() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));

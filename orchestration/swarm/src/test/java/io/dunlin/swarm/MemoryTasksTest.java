@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests tasks that are Java objects. Each is a server on the overlay that responds with its name. */
@@ -165,6 +166,7 @@ class MemoryTasksTest {
         await(this::tasksText, () -> backends() == 1);
     }
 
+    @Tag("slow")
     @Test
     void aServiceRunsOnAllNodesAndMovesAwayFromOneThatIsCutOff() throws IOException {
         create(Replicas.of(3));
@@ -200,6 +202,7 @@ class MemoryTasksTest {
         await(this::tasksText, () -> manager.network("backend").endpoints().size() == 1);
     }
 
+    @Tag("slow")
     @Test
     void aFailedUpdateIsRolledBack() throws IOException {
         var exchange = new Exchange(1, Duration.ZERO, true, true);
@@ -224,6 +227,7 @@ class MemoryTasksTest {
         awaitAll(2, "hello");
     }
 
+    @Tag("slow")
     @Test
     void aTaskGetsItsSecret() throws IOException {
         Swarm api = manager.swarm();

@@ -20,9 +20,11 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deploys, updates, rolls back and removes running services in the way that Docker's clients do. */
+@Tag("slow")
 class RedeploymentTest {
     private static final UpdatePolicy QUICK = UpdatePolicy.DEFAULT.monitor(Duration.ofMillis(200));
     private static final ServiceDefinition WEB = ServiceDefinition.of(ServiceSpec.named("My_Shop.v2_web"))

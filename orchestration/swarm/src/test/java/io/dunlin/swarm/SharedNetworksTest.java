@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application and the swarm's tasks share the networks of an embedded node, and neither closes a network that the other uses. */
+@Tag("slow")
 class SharedNetworksTest {
     private final MemorySwarm swarm = MemorySwarm.start().runs(new IdleTasks());
     private SwarmNode node;

@@ -33,11 +33,13 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests conditional updates and the reasons of rejections, also while a manager runs version 0.2.0. Nothing is scheduled. */
+@Tag("slow")
 class SwarmRevisionsTest {
     private static final String ADDRESS = "198.18.0.1";
     private static final Map<String, String> LABELS = Map.of("team", "shop");

@@ -23,12 +23,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the access rules of swarm services with real connections. */
 @Timeout(120)
+@Tag("slow")
 class SwarmRulesTest {
     private static final int PORT = 7;
     private static final String NETWORK = "backend";

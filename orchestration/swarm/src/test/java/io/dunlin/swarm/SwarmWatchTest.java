@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class SwarmWatchTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aNodeIsReportedAsItJoinsFailsAndIsRemoved() throws IOException {
         var events = new Events();
@@ -137,6 +139,7 @@ class SwarmWatchTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void neitherAPromotedNorARestartedManagerReportsThePast(@TempDir Path directory) throws IOException {
         try (SwarmNode first = SwarmNode.init(config(directory, 1))) {

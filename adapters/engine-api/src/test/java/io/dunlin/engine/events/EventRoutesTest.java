@@ -41,6 +41,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventRoutesTest {
@@ -289,6 +290,7 @@ class EventRoutesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void ofAHundredClientsTheOneThatNeverReadsIsDisconnectedAndTheOthersMissNothing() throws IOException {
         var readers = new ArrayList<Connection>();

@@ -13,11 +13,13 @@ import io.dunlin.swarm.SwarmNetworkSpec;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a worker that has joined no network. Its engine answers with the request that it has received. */
 @Timeout(120)
+@Tag("slow")
 class AttachmentRoutesTest {
     private final ApiFixture api;
     private final ApiClient worker;

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the translation loses nothing, for services that were created with the Java API. */
@@ -119,6 +120,7 @@ class RoundTripTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void readingAndUpdatingAnyServiceChangesNothing() throws IOException {
         try (var services = new Services()) {

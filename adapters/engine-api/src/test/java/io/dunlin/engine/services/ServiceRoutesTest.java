@@ -29,8 +29,10 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServiceRoutesTest {
     private static final String NETWORKS = "/TaskTemplate/Networks";
     private static final String PORTS = "/EndpointSpec/Ports";

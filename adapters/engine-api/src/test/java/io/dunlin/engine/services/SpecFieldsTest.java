@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what each field means in the service's definition. Reading it back proves little, since it is echoed. */
@@ -341,6 +342,7 @@ class SpecFieldsTest {
         assertThat(services.swarm.services()).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void aDamagedSpecificationIsRefusedOrElseCanBeReadAndSentBack() throws IOException {
         List<String> values = List.of(

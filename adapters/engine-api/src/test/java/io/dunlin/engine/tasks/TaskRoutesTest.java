@@ -23,8 +23,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TaskRoutesTest {
     private static final String WEB = "{'service':['web']}";
     private static final String CURRENT = "{'service':['web'],'_up-to-date':['true']}";

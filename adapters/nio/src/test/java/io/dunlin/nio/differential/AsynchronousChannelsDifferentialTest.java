@@ -12,12 +12,14 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the overlay's channels follow the JDK on Linux")
+@Tag("slow")
 class AsynchronousChannelsDifferentialTest {
     private static final int SEEDS = 5;
     private static final int EPISODES = 8;

@@ -14,6 +14,7 @@ import java.net.NetworkInterface;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code -Dchannels.seed=N} starts at another seed, and {@code -Dchannels.seeds=N} sets how many are run.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the overlay's channels follow the JDK on Linux")
+@Tag("slow")
 class ChannelsDifferentialTest {
     private static final int STEPS = 400;
 

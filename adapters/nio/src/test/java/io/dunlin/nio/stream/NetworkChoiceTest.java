@@ -25,6 +25,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +146,7 @@ class NetworkChoiceTest {
                 .isNotNull();
     }
 
+    @Tag("slow")
     @Test
     void aNonBlockingAttemptToAnUnusedAddressFailsWithNoRouteToHost() throws IOException {
         Selector selector = workloads.own(workloads.app.openSelector());

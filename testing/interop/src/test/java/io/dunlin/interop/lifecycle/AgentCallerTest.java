@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class AgentCallerTest {
-    private static final Path EXAMPLE = Path.of("../../examples/agent/Orders.java").toAbsolutePath();
+    private static final Path EXAMPLE =
+            Path.of("../../examples/agent/Orders.java").toAbsolutePath();
 
     @RegisterExtension
     final Lab lab = new Lab();

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class JdkPatchesTest {
     /** By default, the JVM does not verify the classes of the JDK, patched or not. */
     private static final String VERIFY = "-Xverify:all";

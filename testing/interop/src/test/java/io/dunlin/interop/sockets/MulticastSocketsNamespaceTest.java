@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.testkit.NamespaceLab;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs two {@link MulticastPeer}s. The responder's name shows that its reply came from an overlay address. */
+@Tag("slow")
 class MulticastSocketsNamespaceTest {
     @RegisterExtension
     final Lab lab = new Lab();

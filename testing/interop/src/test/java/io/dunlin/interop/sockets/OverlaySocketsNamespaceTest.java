@@ -9,6 +9,7 @@ import io.dunlin.interop.lab.Lab;
 import io.dunlin.testkit.Program;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs {@link OverlayScenarios} against {@link OverlayServer}. The client's host also has the server's overlay address,
  * so traffic that fell back to the host or took the JVM's proxy would reach the {@link Decoy}.
  */
+@Tag("slow")
 class OverlaySocketsNamespaceTest {
     private static final String PASSWORD = "changeit";
 

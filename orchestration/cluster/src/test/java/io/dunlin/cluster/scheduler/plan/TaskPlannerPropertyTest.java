@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Checks that the scheduler converges after random histories in which nodes join, fail, drain and return, and services
@@ -81,6 +82,7 @@ class TaskPlannerPropertyTest {
                 .toList();
     }
 
+    @Tag("slow")
     @Property(tries = 300)
     void convergesToTheDesiredState(@ForAll long seed) {
         swarm = new TaskSwarm();

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TaskPlannerTest {
@@ -393,6 +394,7 @@ class TaskPlannerTest {
                         refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.STALE));
     }
 
+    @Tag("slow")
     @Test
     void aPlanForTenThousandTasksTouchesOnlyThoseOfTheLostNode() {
         IntStream.range(0, 997).forEach(i -> swarm.add("n%03d".formatted(i), "z" + i % 5));

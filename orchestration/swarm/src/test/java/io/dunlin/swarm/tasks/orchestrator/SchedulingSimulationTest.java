@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,16 @@ class SchedulingSimulationTest {
         }
     }
 
+    @Test
+    void theInvariantsHoldInTheFirstHistories() throws InterruptedException {
+        for (long seed = 0; seed < 10; seed++) {
+            assertThat(run(seed, Sabotage.NONE).invariants.violation)
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Tag("slow")
     @Test
     void theInvariantsHoldInEveryHistory() throws InterruptedException {
         Map<String, Integer> coverage = new TreeMap<>();
@@ -68,6 +79,7 @@ class SchedulingSimulationTest {
                 .isEqualTo(run(1, Sabotage.NONE).swarm.trace);
     }
 
+    @Tag("slow")
     @Test
     void eachInvariantDetectsItsDefect() throws InterruptedException {
         assertDetected(Sabotage.NO_MONITOR_PERIOD, SchedulingInvariants.LAST_HEALTHY);
