@@ -61,9 +61,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
-    <output>target</output>
-    <!-- `mvn validate -Dformat=apply` reformats the files that `mvn verify` would reject. -->
     <format>check</format>
+    <format.skip>true</format.skip>
     <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
     <tests.emulated>**/LinuxXfrmLiveTest.java</tests.emulated>
     <tests.limit>10 m</tests.limit>
@@ -230,7 +229,6 @@
   </dependencyManagement>
 
   <build>
-    <directory>${project.basedir}/${output}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -261,41 +259,12 @@
             <release>${java.release}</release>
             <fork>true</fork>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup,org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:ExcludedFieldAnnotations=org.openjdk.jmh.annotations.Param</arg>
               <!-- Each javac runs for seconds, so C2 costs more than it saves (vxlan-core: 28 s of CPU with it, 15
                    s without). -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <!-- Error Prone uses javac's internal classes, and javac runs in a JVM of the toolchain's JDK. -->
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -353,7 +322,7 @@
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[17,)</version>
-                  <message>Maven itself needs JDK 17 or newer here (the build then finds its own JDK 25)</message>
+                  <message>Maven itself needs JDK 17 or newer: run tools/fetch-jdk, and set JAVA_HOME to the directory that it prints</message>
                 </requireJavaVersion>
                 <dependencyConvergence />
                 <banDuplicatePomDependencyVersions />
@@ -380,7 +349,7 @@
         <executions>
           <execution>
             <!-- Maven prints this id when no suitable JDK is installed. -->
-            <id>needs a JDK ${java.release} or newer: install one in /usr/lib/jvm, or let JAVA${java.release}_HOME name it</id>
+            <id>needs a JDK ${java.release} or newer: run tools/fetch-jdk, or set JAVA${java.release}_HOME</id>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -407,6 +376,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -430,6 +400,19 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -488,6 +471,12 @@
                   <includes>
                     <include>module-info.java</include>
                   </includes>
+                  <!-- The first compilation has already analyzed this file. -->
+                  <compilerArgs combine.self="override">
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    <arg>-J-XX:+UseSerialGC</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override" />
                 </configuration>
               </execution>
             </executions>
@@ -496,13 +485,107 @@
       </build>
     </profile>
     <profile>
-      <!-- The build that ./overlay-node and benchmarks/run use: no analysis, format check or tests, in half the
-           time. It has its own output directory, so that `mvn verify` never reuses unchecked classes. -->
-      <id>program</id>
+      <!-- Static analysis and the format check. Error Prone makes a compilation four times as slow, so they run only if
+           the environment variable CI is set. `.ci/run analysis` runs them without the tests. -->
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
       <properties>
-        <output>target/program</output>
+        <format.skip>false</format.skip>
+        <analysis.skip>false</analysis.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup,org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:ExcludedFieldAnnotations=org.openjdk.jmh.annotations.Param</arg>
+                  <!-- Error Prone uses javac's internal classes, and javac runs in a JVM of the toolchain's JDK. -->
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <!-- The compiler plugin would consider the classes of a build without analysis up to date. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>analyze-every-file</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/**</include>
+                        <include>maven-status/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                  <skip>${analysis.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Builds only the artifacts, for ./overlay-node and `mvn install -DskipTests`. It overrides the profile above,
+           because users of the library run these commands in their own CI. -->
+      <id>program</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
         <maven.test.skip>true</maven.test.skip>
-        <exec.skip>true</exec.skip>
+        <format.skip>true</format.skip>
+        <analysis.skip>true</analysis.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -524,7 +607,52 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs only the tests tagged "slow": those with real engines, browsers, many processes or long timers.
+      <!-- Reformats the files that the format check would reject:
+               mvn validate -Dformat=apply -->
+      <id>format</id>
+      <activation>
+        <property>
+          <name>format</name>
+        </property>
+      </activation>
+      <properties>
+        <format.skip>false</format.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs tests against the classes and jars of an earlier build, without checking that they are up to date.
+           .ci/run uses it to build only once. -->
+      <id>prebuilt</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <maven.source.skip>true</maven.source.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs only the tests tagged "slow": those that take more than a few seconds.
                mvn -Pslow verify -->
       <id>slow</id>
       <properties>
@@ -642,7 +770,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Adds the source and Javadoc jars that Maven Central requires. Signing needs a key in MAVEN_GPG_KEY:
+      <!-- Adds the Javadoc jars that Maven Central requires. Signing needs a key in MAVEN_GPG_KEY:
                mvn -Prelease package
                mvn -Prelease deploy -Dgpg.skip=false -DaltDeploymentRepository=NAME::URL -->
       <id>release</id>
@@ -651,19 +779,6 @@
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>

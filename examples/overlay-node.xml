@@ -8,7 +8,7 @@
     <delete file="examples/target/overlay-node.jar" /> <!-- Ant reads an existing jar, and fails if it is truncated. -->
     <jar destfile="examples/target/overlay-node.jar" filesetmanifest="merge" modificationtime="${project.build.outputTimestamp}">
       <zipfileset src="cli/target/overlay-node.jar" />
-      <fileset dir="examples/${output}/classes" includes="io/**" erroronmissingdir="false" />
+      <fileset dir="examples/target/classes" includes="io/**" erroronmissingdir="false" />
     </jar>
   </target>
 </project>

@@ -38,7 +38,6 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip> <!-- The profile program sets this plugin's skip property for the formatter. -->
               <executable>${project.basedir}/build</executable>
             </configuration>
           </execution>
@@ -49,7 +48,6 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
               <executable>${project.basedir}/reproducible-test</executable>
             </configuration>
           </execution>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The formatting rules of this repository. The build in ../pom.xml runs them on JDK 25 (docs/adr/0002):
-     `mvn verify` checks them, and `mvn validate -Dformat=apply` reformats the files. -->
+     `.ci/run analysis` checks them, and `mvn validate -Dformat=apply` reformats the files. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.dunlin</groupId>
