@@ -1,4 +1,5 @@
 # Sourced by packaging/build: creates the tar archive, which can be unpacked in any directory.
+# shellcheck disable=SC2154 # The caller sets these variables.
 
 name=overlay-node-$version-linux-$architecture
 mkdir "$staged/$name"

@@ -3,6 +3,7 @@
 #
 # The image contains only what the program needs: one shell for the launcher, and no package manager. Jib is not used,
 # because its Maven plugin checks for updates over the internet in every build.
+# shellcheck disable=SC2154 # The caller sets these variables.
 
 root=$staged/image
 blobs=$staged/oci/blobs/sha256

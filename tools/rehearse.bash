@@ -1,5 +1,6 @@
 # A training run for the JVM's class caches. Sourced by ./overlay-node and packaging/record-classes, which set $jdk, $jar
 # and $jvm_flags.
+# shellcheck disable=SC2154 # The caller sets these variables.
 
 # rehearse node|manager FLAG... runs a node with additional JVM flags until it is warm; a manager then initializes a swarm.
 # The node binds a random loopback address, to avoid conflicts with other processes.

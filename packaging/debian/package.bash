@@ -1,4 +1,5 @@
 # Sourced by packaging/build: creates the Debian package from the staged files.
+# shellcheck disable=SC2154 # The caller sets these variables.
 
 # In a Debian version, a tilde makes the snapshot sort before its release.
 debian_version=${version/-SNAPSHOT/\~SNAPSHOT}

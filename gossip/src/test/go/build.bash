@@ -6,7 +6,7 @@ here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 target=$1
 packages=/usr/share/gocode
 
-[ -d "$packages/src/github.com/hashicorp/memberlist" ] && command -v go >/dev/null || {
+{ [ -d "$packages/src/github.com/hashicorp/memberlist" ] && command -v go >/dev/null; } || {
     echo "needs a Go memberlist to talk to: apt-get install golang-go golang-github-hashicorp-memberlist-dev" >&2
     exit 3
 }

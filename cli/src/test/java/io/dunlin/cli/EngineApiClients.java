@@ -29,7 +29,8 @@ final class EngineApiClients {
         Optional<String> obstacle = DockerHost.obstacle("curl");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         for (Path client : clients) {
-            Assumptions.assumeTrue(Files.isExecutable(client), () -> client + " is missing: run adapters/docker/fetch-clients");
+            Assumptions.assumeTrue(
+                    Files.isExecutable(client), () -> client + " is missing: run adapters/docker/fetch-clients");
         }
     }
 }

@@ -1,4 +1,5 @@
 # The shell functions that commands.txt uses.
+# shellcheck shell=bash disable=SC2046 # Lists of IDs are split on purpose.
 set -o pipefail
 
 # A task's program. It prints a line on each stream, and exits at once when it is stopped.

@@ -26,8 +26,9 @@ public final class Clients {
     private static final long POLL_MILLIS = 100;
 
     private final ByteBuffer input = ByteBuffer.allocateDirect(CHUNK);
-    private final ByteBuffer request =
-            ByteBuffer.allocateDirect(64).put("GET / HTTP/1.1\r\nHost: lab\r\n\r\n".getBytes(US_ASCII)).flip();
+    private final ByteBuffer request = ByteBuffer.allocateDirect(64)
+            .put("GET / HTTP/1.1\r\nHost: lab\r\n\r\n".getBytes(US_ASCII))
+            .flip();
 
     private Clients() {}
 

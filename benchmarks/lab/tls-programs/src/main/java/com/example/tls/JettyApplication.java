@@ -61,8 +61,10 @@ final class JettyApplication implements Application {
 
     @Override
     public double measure(String load, double seconds) throws Exception {
-        return ClosedLoop.measure(CONCURRENCY, seconds, loop -> client.newRequest(uri)
-                .send(result -> {
+        return ClosedLoop.measure(
+                CONCURRENCY,
+                seconds,
+                loop -> client.newRequest(uri).send(result -> {
                     if (result.isFailed()) {
                         loop.failed(result.getFailure());
                     } else if (result.getResponse().getStatus() != 200) {

@@ -114,9 +114,8 @@ final class KafkaApplication implements Application {
 
     /** Returns the rate of fetching, which excludes the time to join the consumer group. */
     private double consume(int records) throws Exception {
-        List<String> lines = run(ConsumerPerformance::main, "read", records)
-                .lines()
-                .toList();
+        List<String> lines =
+                run(ConsumerPerformance::main, "read", records).lines().toList();
         List<String> names = List.of(lines.getFirst().split(", "));
         String[] values = lines.getLast().split(", ");
         if (Long.parseLong(values[names.indexOf("data.consumed.in.nMsg")]) < records) {

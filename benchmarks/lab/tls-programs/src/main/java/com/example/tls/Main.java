@@ -12,13 +12,12 @@ public final class Main {
     public static void main(String[] arguments) throws Exception {
         String host = arguments[2];
         int port = Integer.parseInt(arguments[3]);
-        Application application =
-                switch (arguments[1]) {
-                    case "kafka" -> new KafkaApplication(host, port, Path.of(arguments[4]));
-                    case "grpc" -> new GrpcApplication(host, port);
-                    case "jetty" -> new JettyApplication(host, port);
-                    default -> throw new IllegalArgumentException("Unknown application: " + arguments[1]);
-                };
+        Application application = switch (arguments[1]) {
+            case "kafka" -> new KafkaApplication(host, port, Path.of(arguments[4]));
+            case "grpc" -> new GrpcApplication(host, port);
+            case "jetty" -> new JettyApplication(host, port);
+            default -> throw new IllegalArgumentException("Unknown application: " + arguments[1]);
+        };
         try {
             if (arguments[0].equals("serve")) {
                 application.serve();

@@ -2,6 +2,7 @@
 # Prints what tshark reads in a capture, one packet a line, as the tests compare it with our accessors:
 #     ./print.sh kernel-vxlan.pcap > kernel-vxlan.tsv
 # A field that occurs several times in a packet (outer, inner, quoted by an ICMP error) has its values joined with commas.
+# shellcheck disable=SC2046,SC2086 # Lists of words are split on purpose.
 set -eu
 fields="
 eth.dst eth.src eth.type

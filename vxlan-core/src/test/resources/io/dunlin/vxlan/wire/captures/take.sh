@@ -6,6 +6,7 @@
 #     dlg-<pid>-a  10.9.0.1, fd09::1  ---- veth ----  10.9.0.2, fd09::2  dlg-<pid>-b
 #       v4 (VNI 42, over IPv4)        10.42.0.1, fd42::1 <-> 10.42.0.2, fd42::2
 #       v6 (VNI 11259375, over IPv6)  10.43.0.1, fd43::1 <-> 10.43.0.2, fd43::2
+# shellcheck disable=SC2086 # Lists of words are split on purpose.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 a=dlg-$$-a
