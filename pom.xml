@@ -68,9 +68,9 @@
     <tests.limit>10 m</tests.limit>
     <!-- Surefire's tag filter. The profile "slow" runs the tests that are excluded here. -->
     <excludedGroups>slow</excludedGroups>
-    <!-- The default tests are short, and take about a quarter less CPU time without the optimizing compiler. The profiles
-         "slow", "long" and "fuzz" use the JVM's defaults. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1</tests.jvm>
+    <!-- The default tests are short, and take less CPU time without the optimizing compiler and the concurrent
+         collector. The profiles "slow", "long" and "fuzz" use the JVM's defaults. -->
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>

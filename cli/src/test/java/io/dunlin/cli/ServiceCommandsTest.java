@@ -36,6 +36,7 @@ import picocli.CommandLine;
 
 /** Tests the service and config commands through the control socket of an in-memory swarm. */
 @Timeout(120)
+@Tag("slow")
 class ServiceCommandsTest {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -165,7 +166,6 @@ class ServiceCommandsTest {
         assertThat(node.swarm().service(null, "web").labels()).isEmpty();
     }
 
-    @Tag("slow")
     @Test
     void waitingEndsWhenTheServiceHasConverged() throws IOException {
         Result created = node.run("service create --name web --replicas 2" + WAIT + "v1");
@@ -187,7 +187,6 @@ class ServiceCommandsTest {
         assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v2 ");
     }
 
-    @Tag("slow")
     @Test
     void aBadUpdateExitsWithAnError() {
         node.ok("service create --name web --replicas 2" + WAIT + "v1");

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Class loading dominates a node's startup time and memory, and a single static field can load hundreds of classes. */
+@Tag("slow")
 class StartClassesTest {
 
-    @Tag("slow")
     @Test
     void anIdleNodeLoadsNoJsonMapperNoNettyAndNoTls(@TempDir Path directory) throws IOException {
         assertThat(classesAtTheStart(directory, """

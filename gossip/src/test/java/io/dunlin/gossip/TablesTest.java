@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how table replication recovers from faults. */
@@ -135,6 +136,7 @@ class TablesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aFreshMemberGetsHundredThousandRows() {
         start(3);

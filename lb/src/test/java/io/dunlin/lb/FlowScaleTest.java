@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests large numbers of flows, SYNs and services. With {@code mvn -Plong verify}, the SYN flood is ten times as long.
  */
 @Timeout(300)
+@Tag("slow")
 class FlowScaleTest {
     private static final int HELD = 100_000;
     private static final int FLOOD = Boolean.getBoolean("dunlin.long") ? 10_000_000 : 1_000_000;

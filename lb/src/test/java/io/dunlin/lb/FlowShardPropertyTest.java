@@ -16,6 +16,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.arbitraries.ListArbitrary;
 
@@ -23,6 +24,7 @@ import net.jqwik.api.arbitraries.ListArbitrary;
  * Checks a shard's contents, lookups and evictions against a model based on lists. One shard has capacity for a dozen
  * flows. Another grows, and has only three clients, so that most of its flows overflow their group.
  */
+@Tag("slow")
 class FlowShardPropertyTest {
     /** The capacity of the larger shard, which exceeds that of its initial groups. */
     private static final int LARGE = 60;

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +43,7 @@ class IdentitiesPropertyTest {
     private static final IpAddress STATIC_VTEP = IpAddress.parse("192.0.2.99");
     private static final int ADDRESSES = 6;
 
+    @Tag("slow")
     @Property(tries = 200)
     void theIdentityFollowsTheRoute(@ForAll long seed) {
         var random = new Random(seed);

@@ -10,6 +10,7 @@ import io.dunlin.vxlan.wire.IpPacket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ class NodePeersTest {
 
     private final LoopbackNodes loopback = new LoopbackNodes();
 
+    @Tag("slow")
     @Test
     void aProgramWaitsForANodeAndItsEndpointAndSendsToIt() throws Exception {
         try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join());

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.tcp.Wire.Pair;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures the heap used by an idle connection. */
+@Tag("slow")
 class IdleConnectionTest {
     private static final int CONNECTIONS = 5_000;
     private static final int MAX_BYTES = ConnectionMemory.OBJECT_OVERHEAD;

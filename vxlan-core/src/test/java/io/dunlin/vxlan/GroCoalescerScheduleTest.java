@@ -8,6 +8,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests {@link GroCoalescer} with random {@link Traffic}. {@link Deliveries} verifies that no packet is wrongly merged,
@@ -18,6 +19,7 @@ class GroCoalescerScheduleTest {
     private static final int SLOT_BYTES = 4096;
     private static final int STRIPPED = 22;
 
+    @Tag("slow")
     @Property
     void neverCoalescesIncorrectly(@ForAll long seed) {
         var random = new Random(seed);

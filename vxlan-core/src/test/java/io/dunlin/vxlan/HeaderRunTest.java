@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -275,6 +276,7 @@ class HeaderRunTest {
     }
 
     /** Whichever bytes change, a run that continues must produce the same result as the stages. */
+    @Tag("slow")
     @Property(tries = 20_000)
     void neverDisagreesWithTheStages(
             @ForAll long seed, @ForAll @IntRange(max = 3) int kind, @ForAll @IntRange(max = 4) int changes) {

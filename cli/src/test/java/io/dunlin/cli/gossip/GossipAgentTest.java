@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -212,6 +213,7 @@ class GossipAgentTest {
                 .hasMessageContaining("203.0.113.1:7946");
     }
 
+    @Tag("slow")
     @Test
     void aStalledReaderDoesNotBlockTheAgent() throws Exception {
         var stuck = new Writer() {

@@ -24,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The control server with many clients, slow clients and failing requests. */
 @Timeout(60)
+@Tag("slow")
 class ControlLoadTest {
     private static final String OK = "{\"ok\":true}\n";
     private static final Response DONE = Response.of(Map.of("ok", true));

@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class LinkLimitsTest {
     private static final byte[] LINK_PREAMBLE = {(byte) 0xD1, 'L', 'N', 'K', 1, 1};
     private static final byte[] MANAGER_PREAMBLE = {(byte) 0xD1, 'L', 'N', 'K', 1, 2};

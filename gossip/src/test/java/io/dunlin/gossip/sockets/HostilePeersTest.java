@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +42,7 @@ class HostilePeersTest {
         assertThat(a.count(STREAMS_REFUSED_LATE)).isEqualTo(2);
     }
 
+    @Tag("slow")
     @Test
     void peerThatDoesNotReadIsClosedAtTheDeadline() throws Exception {
         var a = stations.open(at("127.0.0.1", 0), Duration.ofSeconds(2));

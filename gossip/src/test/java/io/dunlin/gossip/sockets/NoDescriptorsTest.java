@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the transport in a JVM of its own that runs out of file descriptors. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@Tag("slow")
 class NoDescriptorsTest {
     private static final int MAX_DESCRIPTORS = 512;
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AddressLedgerTest {
@@ -260,6 +261,7 @@ class AddressLedgerTest {
         assertThat(ledger.request("two", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
     }
 
+    @Tag("slow")
     @Test
     void aThousandNetworksHaveAThousandVnisAndNoneIsLost() {
         ledger = ledger(IpamConfig.defaults());

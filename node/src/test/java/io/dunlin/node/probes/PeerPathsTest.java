@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -191,6 +192,7 @@ class PeerPathsTest {
     }
 
     /** With many peers, each is probed less often, and peers with a lost probe take priority. */
+    @Tag("slow")
     @Test
     void theProbeRateIsBoundedWithManyPeers() {
         meet(IntStream.range(0, 5000).mapToObj(n -> peer("n" + n, n)).toArray(Peer[]::new));

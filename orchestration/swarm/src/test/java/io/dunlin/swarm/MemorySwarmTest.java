@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory swarm that users can run in their own tests. */
+@Tag("slow")
 class MemorySwarmTest {
     private final MemorySwarm swarm = MemorySwarm.start();
     private SwarmNode one;
@@ -71,7 +72,6 @@ class MemorySwarmTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void aLargeSwarmDoesNotGossipTheServicesOfItsManagersButListsTheirNodes() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
@@ -148,7 +148,6 @@ class MemorySwarmTest {
                 .orElse(0);
     }
 
-    @Tag("slow")
     @Test
     void keepsRunningWithoutAPartitionedNode() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));

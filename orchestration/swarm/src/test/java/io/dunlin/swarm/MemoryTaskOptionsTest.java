@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests health checks, networks, configs and templates with tasks that are Java servers on a real overlay. */
+@Tag("slow")
 class MemoryTaskOptionsTest {
     private static final int PORT = 80;
     private static final List<String> NETWORKS = List.of("front", "back");

@@ -23,12 +23,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a manager and two workers with default ports on one loopback address. */
 @Timeout(180)
+@Tag("slow")
 class SharedAddressSwarmTest {
     private static final String HOST = "127.0.46.1";
     private static final String OTHER = "127.0.46.2";

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +146,7 @@ class TaskOptionTest {
     }
 
     /** A value that is stored but cannot be read back would make its service impossible to update. */
+    @Tag("slow")
     @Test
     void randomTextIsEitherRejectedOrReadBackUnchanged() {
         String[] parts =

@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -79,6 +80,7 @@ class SwarmFollowerTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aWatchThatCannotStartIsRetriedAndLoggedOnce() throws IOException {
         var mayStart = new Semaphore(0);

@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class ReplacedNetworksTest {
     private final List<IpAddress> started = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> mayStop = new CompletableFuture<>();
