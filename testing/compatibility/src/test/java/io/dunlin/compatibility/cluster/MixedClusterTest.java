@@ -63,7 +63,11 @@ class MixedClusterTest {
             rotateKeys(old, old, second);
             rotateKeys(second, old, second);
 
-            addANodeOnFreePorts(current, old, second);
+            if (List.of("0.1.0", "0.2.0").contains(release.name())) {
+                addANodeOnFreePortsThatTheReleaseCannotReach(current, old, second);
+            } else {
+                addANodeOnFreePorts(current, old);
+            }
 
             // Upgrade: the current library starts from the state that the released one stored before it was killed.
             String address = old.ask("address");
@@ -79,7 +83,20 @@ class MixedClusterTest {
     }
 
     /** Starts a current node on the released node's address, where the default ports are taken, and stops it again. */
-    private void addANodeOnFreePorts(List<Path> current, RunningNode old, RunningNode second)
+    private void addANodeOnFreePorts(List<Path> current, RunningNode old) throws IOException, InterruptedException {
+        try (var third = RunningNode.start(current, "beside", 1, 1, directory)) {
+            for (RunningNode node : List.of(old, third)) {
+                await(() -> node.ask("backends").equals("beside.web HEALTHY, host1.web HEALTHY, host2.web HEALTHY"));
+                await(() -> node.hasRotatedTo(1, 2));
+            }
+            exchange(old, third);
+            third.leave();
+            await(() -> old.hasRotatedTo(1, 1));
+        }
+    }
+
+    /** Does the same beside a release that does not know free ports, and must keep working with the other node. */
+    private void addANodeOnFreePortsThatTheReleaseCannotReach(List<Path> current, RunningNode old, RunningNode second)
             throws IOException, InterruptedException {
         try (var third = RunningNode.start(current, "beside", 1, 1, directory)) {
             List<RunningNode> all = List.of(old, second, third);

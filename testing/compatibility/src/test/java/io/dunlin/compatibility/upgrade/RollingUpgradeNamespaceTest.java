@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades a three-node swarm of version 0.2.0 one node at a time, while a client requests a published port on the
+ * Upgrades a three-node swarm of a released version one node at a time, while a client requests a published port on the
  * nodes that are up. No request may fail, and the stored services must not change.
  */
 @Tag("slow")
@@ -54,11 +54,14 @@ class RollingUpgradeNamespaceTest {
     private int servers;
 
     @BeforeEach
-    void startReleasedNodes() throws IOException {
+    void createLab() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep");
         assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
-        var released = new ArrayList<>(Release.named("0.2.0").program());
+    }
+
+    private void startNodes(String version) throws IOException {
+        var released = new ArrayList<>(Release.named(version).program());
         released.addAll(ClassPath.libraries());
         for (int i = 1; i <= 3; i++) {
             hosts.add(new SwarmHost(lab, directory, i));
@@ -79,6 +82,7 @@ class RollingUpgradeNamespaceTest {
 
     @Test
     void threeManagersAreUpgradedOneAtATime() throws IOException {
+        startNodes("0.2.0");
         List<ServiceEntry> stored = createSwarm("manager", "--replicas 3", 3);
 
         upgrade(h3, "TERM");
@@ -90,9 +94,25 @@ class RollingUpgradeNamespaceTest {
         finish(stored);
     }
 
+    @Test
+    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks() throws IOException {
+        startNodes("0.3.0");
+        List<ServiceEntry> stored = createSwarm("manager", "--mode global --constraint node.hostname!=h3", 2);
+        awaitState(ClusterState::isExtended);
+        String keeper = keeperProcess();
+
+        upgrade(h3, "KILL");
+        upgrade(h1, "TERM");
+        upgrade(h2, "TERM");
+
+        finish(stored);
+        assertThat(keeperProcess()).isEqualTo(keeper);
+    }
+
     /** h3 is killed instead of shut down, so it runs no web server. The current version must adopt its other task. */
     @Test
     void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel() throws IOException {
+        startNodes("0.2.0");
         List<ServiceEntry> stored = createSwarm("worker", "--mode global --constraint node.hostname!=h3", 2);
         String keeper = keeperProcess();
 
