@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,8 +61,12 @@ final class EncryptedNodeProcess {
                 node.stats().drops().forEach((reason, count) -> System.out.println(reason + " " + count));
             } else if (line.equals(HEAP)) {
                 System.gc();
-                Runtime runtime = Runtime.getRuntime();
-                System.out.printf("%d%n%d%n", runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory());
+                // The current usage would include the garbage that other threads have created since the collection.
+                long used = ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP)
+                        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                        .sum();
+                System.out.printf("%d%n%d%n", used, Runtime.getRuntime().maxMemory());
             } else {
                 KeysStatus keys = node.keys().orElseThrow();
                 System.out.printf("%d%n%d%n%s%n", keys.epoch(), keys.peers(), keys.waitingFor());

@@ -147,7 +147,8 @@ class LinkLimitsTest {
 
     @Test
     void oneClientCannotTakeAllConnectionsToManagers() throws Exception {
-        LinkedMember home = home(4, NEVER, 8, NEVER);
+        // A client is answered before its handshake stops counting, so all ten may count at once.
+        LinkedMember home = home(10, NEVER, 8, NEVER);
         HostPort manager = resources.server(_ -> {});
         home.links.server().serveManagers(() -> List.of(manager.address()));
         var statuses = new ArrayList<Integer>();
