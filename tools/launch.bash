@@ -97,10 +97,12 @@ build() {
     touch "$stamp"
     rm -f "$jar" "$home/$module/target/${jar##*/}" # A truncated jar would fail the build that replaces it.
     [ -z "${with_agent:-}" ] || rm -f "$home/$AGENT_JAR"
+    trap 'exit 130' INT # Maven handles Ctrl-C itself, so it would otherwise look like a failed build.
     if ! (set -o pipefail && run_maven | show_progress "$log"); then
         grep -v '^\[INFO\]' "$log" >&2 || true
         fail "the build failed; the full log is in $log"
     fi
+    trap - INT
     touch -r "$stamp" "$jar" # A source that was edited during the build stays newer, so the next start rebuilds.
     rm "$stamp"
     after_build
