@@ -54,23 +54,25 @@ class RollingUpgradeNamespaceTest {
     private int servers;
 
     @BeforeEach
-    void createLab() throws IOException {
+    void createHosts() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep");
         assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
-    }
-
-    private void startNodes(String version) throws IOException {
-        var released = new ArrayList<>(Release.named(version).program());
-        released.addAll(ClassPath.libraries());
         for (int i = 1; i <= 3; i++) {
             hosts.add(new SwarmHost(lab, directory, i));
-            hosts.getLast().start(released);
         }
         h1 = hosts.get(0);
         h2 = hosts.get(1);
         h3 = hosts.get(2);
         client = new SteadyClient(lab, directory, PORT);
+    }
+
+    private void startNodes(String version) throws IOException {
+        var released = new ArrayList<>(Release.named(version).program());
+        released.addAll(ClassPath.libraries());
+        for (SwarmHost host : hosts) {
+            host.start(released);
+        }
     }
 
     @AfterEach
