@@ -423,13 +423,16 @@ class ServicesNamespaceTest {
                     .namespace(lab.path("s").toString())
                     .device("eth0"));
             await(() -> healthy(networks[0]) == 4 && (isKeptAlive || flows("b4") > 0));
-            Map<String, Long> afterwards = answers("c", VIP4, 20);
+            Map<String, Long> underLoad = answers("c", VIP4, 20);
             Wrk.Result result = load.stop();
-            assertThat(result.requests()).isGreaterThan(100);
-            assertThat(result.failed()).as(result.output()).isZero();
-            assertThat(afterwards).containsOnlyKeys("b1", "b2", "b3", "b4");
+            // The load's connections take turns too, so only the requests after it are sure to reach every backend.
+            Map<String, Long> afterwards = answers("c", VIP4, 20);
             added.close();
             await(() -> healthy(networks[0]) == 3);
+            assertThat(result.requests()).isGreaterThan(100);
+            assertThat(result.failed()).as(result.output()).isZero();
+            assertThat(underLoad.keySet()).isSubsetOf("b1", "b2", "b3", "b4");
+            assertThat(afterwards).containsOnlyKeys("b1", "b2", "b3", "b4");
         }
     }
 
