@@ -141,7 +141,8 @@ class UnauthenticatedPeersNamespaceTest {
                 late);
 
         assertThat(opened).isGreaterThanOrEqualTo(STREAMS);
-        assertThat(maxGrowth).isLessThan(quiet.max() / 10);
+        // The buffers may take a twentieth of the heap, and G1 doubles that by rounding large arrays up to regions.
+        assertThat(maxGrowth).isLessThan(quiet.max() / 8);
         assertThat(failed).isEmpty();
         for (NumberedStream stream : streams) {
             assertThat(Arrays.stream(stream.lostNanos()).filter(sent -> sent >= begin))
