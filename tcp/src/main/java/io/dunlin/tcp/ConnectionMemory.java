@@ -103,6 +103,7 @@ final class ConnectionMemory {
 
     void allowEviction(Runnable callback) {
         onEvicted = callback;
+        receiver.allowance().setEvictable();
     }
 
     /** Reports that the connection was reset because {@link #check} demanded it. */

@@ -27,6 +27,7 @@ final class ReceiveAllowance {
     private int minLimit = TcpStack.MIN_BUFFER;
     private int readSinceRaise;
     private boolean isStarved;
+    private boolean isEvictable;
 
     ReceiveAllowance(BufferBudget budget) {
         this.budget = budget;
@@ -50,14 +51,19 @@ final class ReceiveAllowance {
         return minLimit;
     }
 
+    /** Marks the connection as one that serves an outside client. */
+    void setEvictable() {
+        isEvictable = true;
+    }
+
     /** Returns how many unread bytes may be acknowledged, after which they can no longer be discarded. */
     int acknowledgeable() {
         if (!budget.isUnderPressure()) {
             return TcpStack.MAX_WINDOW;
         }
-        // A reply of ordinary size should not depend on its sender staying alive just because two other buffers are
-        // full.
-        return budget.hasHeadroom() ? TcpStack.INITIAL_WINDOW : ALWAYS_ACKNOWLEDGED;
+        // An application's reply of ordinary size should not depend on its sender staying alive just because two other
+        // buffers are full. Outside clients get no such allowance, because each could hold it for as long as it likes.
+        return !isEvictable && budget.hasHeadroom() ? TcpStack.INITIAL_WINDOW : ALWAYS_ACKNOWLEDGED;
     }
 
     /** Returns whether data was dropped because the budget did not even allow a buffer of the minimum size. */

@@ -53,6 +53,18 @@ class WindowRulesTest {
     }
 
     @Test
+    void anOutsideClientCannotPinMemoryUnderMildPressure() {
+        budget.charge(0, LIMIT / 4 - 100_000);
+        TcpConnection connection = script.establish(WIDE);
+        connection.allowEviction(() -> {});
+
+        Segment last = script.take(FLAG_ACK, FIRST, script.own, WIDE, 20_000).advanceTime(5000).last();
+
+        assertThat(last.acknowledgment).isEqualTo(FIRST + ReceiveAllowance.ALWAYS_ACKNOWLEDGED);
+        assertThat(last.window).isZero();
+    }
+
+    @Test
     void aStalledReaderClosesItsWindowAndLaterAcknowledgesAWholeSegment() {
         TcpConnection connection = receiveUnderPressure();
         int available = connection.available();
