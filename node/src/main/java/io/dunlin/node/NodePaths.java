@@ -3,7 +3,6 @@ package io.dunlin.node;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.node.nat.PathAgent;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -47,13 +46,10 @@ public final class NodePaths {
         if (chosen != null && chosen.kind() != PathStatus.Kind.DIRECT) {
             return chosen;
         }
-        InetSocketAddress free = node.peers().vteps().freePortOf(name);
-        if (traversal.isOutboundOnly() || free == null && StandInAddress.is(vtep.high())) {
+        InetSocketAddress address = node.peers().vteps().listenerOf(name, vtep);
+        if (traversal.isOutboundOnly() || address == null) {
             return new PathStatus(name, PathStatus.Kind.NONE, null, null, null);
         }
-        InetSocketAddress address = free != null
-                ? free
-                : new InetSocketAddress(vtep.toInetAddress(), node.config().port());
         return new PathStatus(
                 name, PathStatus.Kind.DIRECT, null, address, node.prober().roundTrip(name));
     }

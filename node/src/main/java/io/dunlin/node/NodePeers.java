@@ -121,11 +121,11 @@ public final class NodePeers {
 
     /** Returns the path to a peer, with its underlay address, if it has one, in place of a stand-in address. */
     private PeerPath path(@Nullable PeerPath probed, GossipedPeers.KnownNode peer) {
-        InetSocketAddress free = node.peers().vteps().freePortOf(peer.name());
+        InetSocketAddress listener = node.peers().vteps().listenerOf(peer.name(), peer.vtep());
         AnnouncedPeer announced = node.peers().vteps().withPaths(peer.name());
         InetSocketAddress listens =
                 announced == null || announced.isDirect() || announced.listens().isEmpty()
-                        ? free
+                        ? listener
                         : announced.listens().getFirst();
         PeerPath.State direct =
                 probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN;

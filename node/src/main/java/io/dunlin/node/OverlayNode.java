@@ -157,6 +157,9 @@ public final class OverlayNode implements AutoCloseable {
                     ENTROPY.get(),
                     this::updateHealthChecks,
                     shutdown);
+            if (managers != null) {
+                context.peers().vteps().identifyByName();
+            }
             this.networks = new NodeNetworks(context, new NodeSockets(context, options.drainTimeout()));
             this.health = new HealthChecks(
                     context.lock(),

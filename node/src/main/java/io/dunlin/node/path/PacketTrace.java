@@ -35,6 +35,7 @@ public final class PacketTrace {
     public static final class Lines {
         private final Consumer<String> consumer;
         private final int packets;
+        private final StandIns standIns;
         private int written;
 
         /**
@@ -42,8 +43,10 @@ public final class PacketTrace {
          *
          * @param packets the number of packets to trace
          * @param consumer receives one line per packet
+         * @param standIns gives the underlay addresses of the VTEPs
          */
-        public Lines(int packets, Consumer<String> consumer) {
+        public Lines(int packets, Consumer<String> consumer, StandIns standIns) {
+            this.standIns = standIns;
             this.packets = packets;
             this.consumer = consumer;
         }
@@ -69,7 +72,7 @@ public final class PacketTrace {
         for (int i = 0; i < batch.count(); i++) {
             var note = new StringBuilder().append(origin);
             if (batch.peerLow(i) != 0 || batch.peerHigh(i) != 0) {
-                note.append(' ').append(new IpAddress(batch.peerHigh(i), batch.peerLow(i)));
+                note.append(' ').append(lines.standIns.describe(new IpAddress(batch.peerHigh(i), batch.peerLow(i))));
                 note.append(", ").append(PacketText.ofDatagram(batch, i));
             } else {
                 note.append(", ").append(PacketText.ofPacket(batch, i));
@@ -108,7 +111,7 @@ public final class PacketTrace {
                             case null -> "no route";
                             case Route.Local local ->
                                 "endpoint on " + local.device().name();
-                            case Route.Remote remote -> "VTEP " + remote.vtep();
+                            case Route.Remote remote -> "VTEP " + lines.standIns.describe(remote.vtep());
                             case Route.Gateway _ -> "gateway";
                             case Route.Drop drop -> "drop " + drop.reason();
                         });

@@ -97,7 +97,10 @@ final class PeerMtus {
         }
         IpAddress address = hop.address();
         int headers = address.isIpv4() ? IPV4_AND_UDP : IPV6_AND_UDP;
-        return Math.min(path.route().mtu(), mtus.mtuTo(address.high(), address.low()) - headers);
+        // The MTU to a relay that is reached directly is recorded under its VTEP, which may be a stand-in address.
+        PeerPath relay = path.relay();
+        IpAddress key = relay != null && relay.isDirect() ? relay.route().vtep() : address;
+        return Math.min(path.route().mtu(), mtus.mtuTo(key.high(), key.low()) - headers);
     }
 
     private static int innerMtu(int payload, ForwardingTable.Network network) {

@@ -9,21 +9,23 @@ import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first inbound and last outbound stage, which translates between {@linkplain StandIns stand-in addresses} and the
  * underlay. All other stages identify a peer by one address, even if several peers share a host address.
  * <ul>
  *   <li>A packet to a stand-in address is sent to the peer's address and port.
- *   <li>A packet from such an address and port is attributed to the stand-in address.
+ *   <li>A packet from such an address and port is attributed to the stand-in address. For a peer on the cluster's port,
+ *       any source port will do. Decryption later replaces this guess with the owner of the security association.
  *   <li>Packets to and from a node on a free port leave from the sender's listening port, so the source port identifies
  *       the sender. A node on a free port drops plaintext from all other ports.
  *   <li>Path frames keep their real source, which relays and the control plane need.
  *   <li>A stand-in address never appears on the underlay, as a source or as a destination.
  * </ul>
  *
- * <p>If this node and all its peers listen on the cluster's port of an IPv4 underlay, the stage does not look at the packets. Confined to
- * the worker's thread. Does not allocate.
+ * <p>If no peer has a stand-in address, and this node listens on the cluster's port of an IPv4 underlay, the stage does
+ * not look at the packets. Confined to the worker's thread. Does not allocate.
  */
 public final class StandInSocket implements UdpBatchSocket {
     private final UdpBatchSocket socket;
@@ -31,7 +33,7 @@ public final class StandInSocket implements UdpBatchSocket {
     private final int clusterPort;
     private final boolean isOnFreePort;
 
-    /** Whether packets must be examined even if no peer is on a free port. A stand-in address is valid IPv6. */
+    /** Whether packets must be examined even if no peer has a stand-in address. A stand-in address is valid IPv6. */
     private final boolean isAlwaysNeeded;
 
     /**
@@ -69,18 +71,24 @@ public final class StandInSocket implements UdpBatchSocket {
                 high = batch.peerHigh(i);
                 low = batch.peerLow(i);
                 port = batch.sourcePort(i);
-                sender = snapshot.ofListener(high, low, port);
+                sender = snapshot.ofSource(high, low, port);
             }
             if (StandInAddress.is(high)) {
                 batch.drop(i, DropReason.UNKNOWN_VTEP);
-            } else if (sender != null) {
-                if (!PathFrame.is(batch, i)) {
-                    batch.setPeer(i, sender.standIn().high(), sender.standIn().low());
-                }
-            } else if (isOnFreePort && port != clusterPort && !PathFrame.isEsp(batch, i) && !PathFrame.is(batch, i)) {
+            } else if (isOnFreePort && port != clusterPort && !isFromFreePort(sender) && isPlaintext(batch, i)) {
                 batch.drop(i, DropReason.UNKNOWN_VTEP);
+            } else if (sender != null && !PathFrame.is(batch, i)) {
+                batch.setPeer(i, sender.standIn().high(), sender.standIn().low());
             }
         }
+    }
+
+    private static boolean isFromFreePort(StandIns.@Nullable Entry sender) {
+        return sender != null && sender.port() != StandIns.CLUSTER_PORT;
+    }
+
+    private static boolean isPlaintext(PacketBatch batch, int i) {
+        return !PathFrame.isEsp(batch, i) && !PathFrame.is(batch, i);
     }
 
     @Override
@@ -103,7 +111,8 @@ public final class StandInSocket implements UdpBatchSocket {
         for (int i = from; i < to; i++) {
             // The path MTU is recorded under the stand-in address, so restore that address for the report.
             if (batch.dropReason(i) == DropReason.UNDERLAY_TOO_BIG) {
-                StandIns.Entry peer = snapshot.ofListener(batch.peerHigh(i), batch.peerLow(i), batch.peerPort(i));
+                int port = batch.peerPort(i) == clusterPort ? StandIns.CLUSTER_PORT : batch.peerPort(i);
+                StandIns.Entry peer = snapshot.ofListener(batch.peerHigh(i), batch.peerLow(i), port);
                 if (peer != null) {
                     batch.setPeer(i, peer.standIn().high(), peer.standIn().low());
                 }
@@ -117,11 +126,12 @@ public final class StandInSocket implements UdpBatchSocket {
             StandIns.Entry peer = snapshot.ofStandIn(batch.peerHigh(i), batch.peerLow(i));
             if (peer == null) {
                 batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
-            } else {
-                batch.setPeer(i, peer.address().high(), peer.address().low());
-                batch.setPeerPort(i, peer.port());
+                return;
             }
-        } else if (isOnFreePort && batch.peerPort(i) == 0) {
+            batch.setPeer(i, peer.address().high(), peer.address().low());
+            batch.setPeerPort(i, peer.port());
+        }
+        if (isOnFreePort && batch.peerPort(i) == 0) {
             batch.setPeerPort(i, clusterPort);
         }
     }

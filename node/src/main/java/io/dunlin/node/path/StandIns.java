@@ -5,15 +5,19 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the {@linkplain io.dunlin.vxlan.wire.StandInAddress stand-in address} of each peer that listens on a free port
+ * Maps the {@linkplain io.dunlin.vxlan.wire.StandInAddress stand-in address} of each peer that can be reached directly
  * to its underlay address and port, and back. One thread at a time replaces the mapping; workers read an immutable
  * snapshot once per batch.
  */
 public final class StandIns {
+    /** The port of an entry whose peer listens on the cluster's port, and may send from any other. */
+    static final int CLUSTER_PORT = 0;
+
     /** The current mapping, or null if it is empty. */
     private volatile @Nullable Snapshot snapshot;
 
@@ -33,6 +37,13 @@ public final class StandIns {
         Entry ofListener(long high, long low, int port) {
             return byListener.get(port, high, low);
         }
+
+        /** Returns the peer that sends from this address and source port. */
+        @Nullable
+        Entry ofSource(long high, long low, int port) {
+            Entry onFreePort = ports.get(port) ? ofListener(high, low, port) : null;
+            return onFreePort != null ? onFreePort : ofListener(high, low, CLUSTER_PORT);
+        }
     }
 
     /** Returns the current mapping, or null if it is empty. */
@@ -44,17 +55,21 @@ public final class StandIns {
     /**
      * Replaces the mapping.
      *
-     * @param listeners the address and port of each stand-in address, all distinct
+     * @param listeners the address and port of each stand-in address, with 0 for the cluster's port. Packets from a
+     *     listener that several have are attributed to the first
      */
     public void replace(Map<IpAddress, InetSocketAddress> listeners) {
         AddressMap.Edit<Entry> byStandIn = Snapshot.EMPTY.byStandIn().edit();
         AddressMap.Edit<Entry> byListener = Snapshot.EMPTY.byListener().edit();
         var ports = new BitSet();
+        var taken = new HashSet<InetSocketAddress>();
         listeners.forEach((standIn, listener) -> {
             var entry = new Entry(standIn, IpAddress.of(listener.getAddress()), listener.getPort());
             byStandIn.put(0, standIn.high(), standIn.low(), entry);
-            byListener.put(entry.port(), entry.address().high(), entry.address().low(), entry);
-            ports.set(entry.port());
+            if (taken.add(listener)) {
+                byListener.put(entry.port(), entry.address().high(), entry.address().low(), entry);
+            }
+            ports.set(entry.port(), entry.port() != CLUSTER_PORT);
         });
         snapshot = listeners.isEmpty() ? null : new Snapshot(byStandIn.commit(), byListener.commit(), ports);
     }
@@ -65,10 +80,10 @@ public final class StandIns {
         return entry == null ? vtep : entry.address();
     }
 
-    /** Returns the port on which a VTEP listens, which is the cluster's port unless the VTEP is a known stand-in. */
+    /** Returns the port on which a VTEP listens, which is the cluster's port unless it has a free one. */
     public int portOf(IpAddress vtep, int clusterPort) {
         Entry entry = find(vtep);
-        return entry == null ? clusterPort : entry.port();
+        return entry == null || entry.port() == CLUSTER_PORT ? clusterPort : entry.port();
     }
 
     /** Returns whether any peer listens on this free port. Does not allocate. */
@@ -82,10 +97,13 @@ public final class StandIns {
         return StandInAddress.is(vtep.high()) && find(vtep) == null;
     }
 
-    /** Describes a VTEP for the log, as {@code 192.0.2.1} or, for a stand-in, as {@code 192.0.2.1 port 46000}. */
+    /** Describes a VTEP for the log, as {@code 192.0.2.1} or, on a free port, as {@code 192.0.2.1 port 46000}. */
     public String describe(IpAddress vtep) {
         Entry entry = find(vtep);
-        return entry == null ? vtep.toString() : entry.address() + " port " + entry.port();
+        if (entry == null) {
+            return vtep.toString();
+        }
+        return entry.address() + (entry.port() == CLUSTER_PORT ? "" : " port " + entry.port());
     }
 
     private @Nullable Entry find(IpAddress vtep) {

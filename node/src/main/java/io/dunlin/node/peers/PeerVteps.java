@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the VTEP address by which this node knows each peer. An ordinary peer is known by an underlay address from its
- * node record. A peer on a free port may share its underlay address with other nodes, and is known by its
- * {@link StandInAddress}. So is a peer that only a path can reach: one that is outbound-only or has the other IP
- * version, or whose address equals the private address of this outbound-only node. Guarded by the node's lock.
+ * node record. These peers are known by their {@link StandInAddress} instead:
+ *
+ * <ul>
+ *   <li>Every peer in a swarm. Routes, security associations and source checks then follow the node's name, and an
+ *       announced address only says where its packets are sent.
+ *   <li>A peer on a free port, which may share its underlay address with other nodes.
+ *   <li>A peer that only a path can reach: one that is outbound-only or has the other IP version, or whose address
+ *       equals the private address of this outbound-only node.
+ * </ul>
+ *
+ * <p>Guarded by the node's lock.
  */
 public final class PeerVteps {
     /**
@@ -41,7 +51,7 @@ public final class PeerVteps {
     private final boolean isOnFreePort;
     private final RejectionLog rejections;
 
-    /** The peers on free ports, by name. */
+    /** The peers that have both a stand-in address and a usable underlay address, by name. */
     private final Map<String, Listener> listeners = new HashMap<>();
 
     private final Set<String> outdated = new TreeSet<>();
@@ -52,6 +62,7 @@ public final class PeerVteps {
 
     private boolean havePathsChanged;
     private boolean supportsPaths;
+    private boolean identifiesByName;
     private BooleanSupplier isOutboundOnly = () -> false;
 
     private record Listener(IpAddress standIn, InetSocketAddress address, long generation, boolean hasFailed) {}
@@ -80,6 +91,11 @@ public final class PeerVteps {
     public void enablePaths(BooleanSupplier outboundOnly) {
         isOutboundOnly = outboundOnly;
         supportsPaths = true;
+    }
+
+    /** Gives every peer a stand-in address. Must be called before gossip starts. */
+    public void identifyByName() {
+        identifiesByName = true;
     }
 
     /** Processes a peer's node record, and returns the peer's VTEP address, or null if the record is rejected. */
@@ -141,11 +157,11 @@ public final class PeerVteps {
             if (!isUsable(address, free != null)) {
                 continue;
             }
-            if (free == null) {
+            if (free == null && !identifiesByName) {
                 return address;
             }
             IpAddress standIn = StandInAddress.of(owner);
-            var listener = new InetSocketAddress(address.toInetAddress(), free.port());
+            var listener = new InetSocketAddress(address.toInetAddress(), free == null ? clusterPort : free.port());
             var claim = new Listener(standIn, listener, row.generation(), false);
             reportCollisions(owner, claim);
             listeners.put(owner, claim);
@@ -252,10 +268,19 @@ public final class PeerVteps {
         }
     }
 
+    /** Returns where a peer's data path listens, or null if only a path can reach it. */
+    public @Nullable InetSocketAddress listenerOf(String owner, IpAddress vtep) {
+        if (!StandInAddress.is(vtep.high())) {
+            return new InetSocketAddress(vtep.toInetAddress(), clusterPort);
+        }
+        Listener listener = listeners.get(owner);
+        return listener == null ? null : listener.address();
+    }
+
     /** Returns the address and port of a peer that listens on a free port, or null for any other peer. */
     public @Nullable InetSocketAddress freePortOf(String owner) {
         Listener listener = listeners.get(owner);
-        return listener == null ? null : listener.address();
+        return listener == null || listener.address().getPort() == clusterPort ? null : listener.address();
     }
 
     /** Returns the live members that cannot reach this node, because their version does not support free ports. */
@@ -263,18 +288,26 @@ public final class PeerVteps {
         return List.copyOf(outdated);
     }
 
-    /** Passes the address and port of each stand-in address to the data path, if they have changed since the last call. */
+    /**
+     * Passes the listener of each stand-in address to the data path, in order of precedence, if they have changed since
+     * the last call. Port 0 stands for the cluster's port. A peer that loses that port to another stays listed, so that a
+     * false announcement cannot stop the encrypted traffic to it.
+     */
     public void publish(Consumer<Map<IpAddress, InetSocketAddress>> dataPath) {
         if (!hasChanged) {
             return;
         }
         hasChanged = false;
-        var owners = new HashMap<InetSocketAddress, IpAddress>();
-        listeners.values().stream()
-                .sorted(PRECEDENCE)
-                .forEach(listener -> owners.putIfAbsent(listener.address(), listener.standIn()));
-        var standIns = new HashMap<IpAddress, InetSocketAddress>();
-        owners.forEach((address, standIn) -> standIns.put(standIn, address));
+        var taken = new HashSet<InetSocketAddress>();
+        var standIns = new LinkedHashMap<IpAddress, InetSocketAddress>();
+        listeners.values().stream().sorted(PRECEDENCE).forEach(listener -> {
+            InetSocketAddress address = listener.address();
+            if (address.getPort() == clusterPort) {
+                standIns.put(listener.standIn(), new InetSocketAddress(address.getAddress(), 0));
+            } else if (taken.add(address)) {
+                standIns.put(listener.standIn(), address);
+            }
+        });
         dataPath.accept(standIns);
     }
 }

@@ -57,9 +57,11 @@ public final class DataPaths implements AutoCloseable {
     private final int port;
     private final PathTable paths;
     private final ExtraSockets extraSockets;
+    private final StandIns standIns;
 
     private DataPaths(
-            List<DataPath> all, FlowTable flows, PathTable paths, ExtraSockets extraSockets, int port, String remark) {
+            List<DataPath> all, FlowTable flows, PathTable paths, ExtraSockets extraSockets, StandIns standIns, int port, String remark) {
+        this.standIns = standIns;
         this.paths = paths;
         this.extraSockets = extraSockets;
         this.port = port;
@@ -120,7 +122,7 @@ public final class DataPaths implements AutoCloseable {
         }
         List<DataPath> all = List.copyOf(started);
         var extraSockets = new ExtraSockets(all, platform, config.offloads());
-        var paths = new DataPaths(all, services.flows(), pathTable, extraSockets, port, platform.remark());
+        var paths = new DataPaths(all, services.flows(), pathTable, extraSockets, standIns, port, platform.remark());
         LOG.info(
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
@@ -282,7 +284,7 @@ public final class DataPaths implements AutoCloseable {
      * {@code OverlayNode.trace}.
      */
     public void trace(int packets, Consumer<String> lines) throws IOException {
-        var shared = new PacketTrace.Lines(packets, lines);
+        var shared = new PacketTrace.Lines(packets, lines, standIns);
         for (DataPath path : all) {
             path.trace(packets == 0 ? null : shared);
         }

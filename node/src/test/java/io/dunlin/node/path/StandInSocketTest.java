@@ -130,6 +130,27 @@ class StandInSocketTest {
     }
 
     @Test
+    void aPeerOnTheClustersPortKeepsItsSourcePorts() throws IOException {
+        standIns.replace(Map.of(B, at(0), C, at(46_002)));
+        var ordinary = new ScriptedSocket("192.0.2.1", CLUSTER_PORT);
+        assertThat(receive(ordinary, 50_000, 46_002, CLUSTER_PORT)).containsExactly(B, C, B);
+        send(ordinary, B, C);
+        assertThat(ordinary.sent).containsExactly("192.0.2.2 0", "192.0.2.2 46002");
+        assertThat(standIns.describe(B)).isEqualTo("192.0.2.2");
+
+        var onFreePort = new ScriptedSocket("192.0.2.1", 46_100);
+        assertThat(receive(onFreePort, 50_000, CLUSTER_PORT)).containsExactly("UNKNOWN_VTEP", B);
+        send(onFreePort, B);
+        assertThat(onFreePort.sent).containsExactly("192.0.2.2 4789");
+
+        for (ScriptedSocket socket : List.of(ordinary, onFreePort)) {
+            socket.refusal = DropReason.UNDERLAY_TOO_BIG;
+            send(socket, B);
+            assertThat(new IpAddress(batch.peerHigh(0), batch.peerLow(0))).isEqualTo(B);
+        }
+    }
+
+    @Test
     void theSourcePortTellsNodesOnOneAddressApart() throws IOException {
         standIns.replace(Map.of(B, at(46_000), C, at(46_002)));
         var socket = new ScriptedSocket("192.0.2.1", CLUSTER_PORT);

@@ -67,6 +67,18 @@ class PeerVtepsTest {
     }
 
     @Test
+    void inASwarmNodesThatAnnounceOneAddressKeepTheirOwnVteps() {
+        ordinary.identifyByName();
+        assertThat(ordinary.announced(row("a", 1, HOST, PORT))).isEqualTo(A);
+        assertThat(ordinary.announced(row("b", 2, HOST, PORT))).isEqualTo(B);
+
+        assertThat(standIns()).containsExactly(Map.entry(B, at(0)), Map.entry(A, at(0)));
+        assertThat(ordinary.listenerOf("a", A)).isEqualTo(at(PORT));
+        assertThat(ordinary.freePortOf("a")).isNull();
+        assertThat(rejections.counts()).isEqualTo(Map.of(Refusal.VTEP, 1L));
+    }
+
+    @Test
     void theOwnAddressIsSharedOnlyIfOneOfTheNodesIsOnAFreePort() {
         assertThat(ordinary.announced(row("a", 1, OWN, 46_000))).isEqualTo(A);
         assertThat(onFreePort.announced(row("a", 1, OWN, PORT))).isEqualTo(OWN);
