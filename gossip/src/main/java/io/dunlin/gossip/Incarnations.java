@@ -43,6 +43,11 @@ final class Incarnations {
         return Math.clamp(wallMillis / 1000 - EPOCH_SECONDS, 1, MAX);
     }
 
+    /** Returns the latest time that another member's clock can plausibly show, in milliseconds since 1970. */
+    static long latestPlausibleMillis(long wallMillis) {
+        return Math.max(wallMillis, EPOCH_SECONDS * 1000) + MAX_CLOCK_LEAD * 1000;
+    }
+
     /** Returns the incarnation number that follows {@code incarnation}, saturating at {@link #MAX}. */
     static long next(long incarnation) {
         return Math.min(incarnation + 1, MAX);

@@ -43,6 +43,7 @@ final class TableLayer implements Layer {
     private @Nullable Running running;
 
     private volatile TableStats stats = new TableStats(0, 0, 0, 0, 0, 0);
+    private volatile long ownGeneration;
     private long malformed;
     private long refused;
     private long contradictions;
@@ -62,6 +63,7 @@ final class TableLayer implements Layer {
         this.clock = clock;
         this.random = random;
         this.store = new TableStore(localName, Math.max(1, clock.currentTimeMillis()), limits);
+        this.ownGeneration = store.local().generation();
     }
 
     // ---- called by the application, on any thread
@@ -72,6 +74,10 @@ final class TableLayer implements Layer {
 
     TableStats stats() {
         return stats;
+    }
+
+    long generation() {
+        return ownGeneration;
     }
 
     void execute(Runnable task) {
@@ -228,7 +234,9 @@ final class TableLayer implements Layer {
     }
 
     private TableStore.ApplyResult apply(RowRange range, boolean reset) {
-        var applied = store.apply(range, reset, clock.nanoTime());
+        var applied = isPlausible(range.generation())
+                ? store.apply(range, reset, clock.nanoTime())
+                : TableStore.ApplyResult.REFUSED;
         if (applied == TableStore.ApplyResult.REFUSED) {
             refused++;
         } else if (!store.isPresent(range.owner()) && running().peers.isMember(range.owner())) {
@@ -237,15 +245,21 @@ final class TableLayer implements Layer {
         return applied;
     }
 
+    /** A generation is a wall-clock time. One that is too far ahead could never be overridden by its owner. */
+    private boolean isPlausible(long generation) {
+        return generation <= Incarnations.latestPlausibleMillis(clock.currentTimeMillis());
+    }
+
     private void startNewGeneration(long generation) {
         long now = clock.nanoTime();
         if ((superseded > 0 && now - generationStartNanos < MIN_GENERATION_INTERVAL.toNanos())
-                || generation == Long.MAX_VALUE) {
+                || !isPlausible(generation)) {
             return;
         }
         generationStartNanos = now;
         superseded++;
-        store.supersede(Math.max(generation + 1, clock.currentTimeMillis()), now);
+        ownGeneration = Math.max(generation + 1, clock.currentTimeMillis());
+        store.supersede(ownGeneration, now);
         running().gossip.localChanged();
     }
 

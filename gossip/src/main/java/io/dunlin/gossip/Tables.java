@@ -52,6 +52,14 @@ public final class Tables {
         return layer.synchronize(member);
     }
 
+    /**
+     * Returns the {@linkplain Row#generation generation} of this member's own rows. It changes only when the member
+     * overrides rows that it never wrote. Thread-safe.
+     */
+    public long generation() {
+        return layer.generation();
+    }
+
     /** Returns the counters and sizes that the protocol thread last published. Thread-safe. */
     public TableStats stats() {
         return layer.stats();

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests how table replication recovers from faults. */
 class TablesTest {
@@ -243,6 +245,22 @@ class TablesTest {
                 List.of(new Entry("t", "k", 1, Bytes.utf8("forged"))));
         cluster.node("n1").layer.message(TableCodec.encode(new Update(forged)));
         assertThat(rows("n1")).containsExactly("k=forged");
+        cluster.run(SECOND.multipliedBy(5));
+        for (var node : cluster.up()) {
+            assertThat(rows(node.name)).containsExactly("k=v");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noForgedGenerationLocksItsOwnerOut(boolean isAtTheLimit) {
+        start(4);
+        put("n0", "k", "v");
+        cluster.run(SECOND);
+        long limit = Incarnations.latestPlausibleMillis(cluster.node("n1").currentTimeMillis());
+        var forged = new RowRange(
+                "n0", isAtTheLimit ? limit : Long.MAX_VALUE, 0, 1, 1, 0, List.of(new Entry("t", "k", 1, Bytes.utf8("forged"))));
+        cluster.node("n1").layer.message(TableCodec.encode(new Update(forged)));
         cluster.run(SECOND.multipliedBy(5));
         for (var node : cluster.up()) {
             assertThat(rows(node.name)).containsExactly("k=v");
