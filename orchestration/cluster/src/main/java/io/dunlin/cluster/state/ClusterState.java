@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 7;
+    public static final int NEWEST_LEVEL = 8;
 
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
@@ -40,6 +40,12 @@ public final class ClusterState {
      * task details and history, node descriptions, and temporary nodes.
      */
     public static final int EXTENDED_LEVEL = 7;
+
+    /**
+     * The lowest state format level that supports scoped tokens and {@link #requiresVerified}. A node of this level takes
+     * identities from the managers. A swarm is raised to it only when it first uses one of these features.
+     */
+    public static final int VERIFIED_LEVEL = 8;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -77,7 +83,8 @@ public final class ClusterState {
 
     /**
      * Installs a new node as the only manager after the cluster state has been restored from a backup. The new node
-     * replaces any node with the same name, and inherits that node's endpoints.
+     * replaces any node with the same name, and inherits that node's endpoints. All scoped tokens are revoked,
+     * because the backup cannot tell which of them have been revoked since.
      *
      * @param manager the new node
      */
@@ -171,6 +178,20 @@ public final class ClusterState {
 
     public TemporaryNodes temporaryNodes() {
         return data.temporary;
+    }
+
+    public ScopedTokens tokens() {
+        return data.tokens;
+    }
+
+    /** Returns what a node may use, given its ID. Returns empty unless it is a member that has joined with a scoped token. */
+    public Optional<Scope> scope(String node) {
+        return data.tokens.ofNode(node).map(TokenEntry::scope);
+    }
+
+    /** Returns whether the swarm refuses nodes and identities that cannot be verified. This is never turned off again. */
+    public boolean requiresVerified() {
+        return data.requiresVerified;
     }
 
     /** Returns the generation of the gossip key: one for each removed node, and for each batch of departed ones. */

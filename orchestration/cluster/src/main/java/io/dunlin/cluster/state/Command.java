@@ -38,6 +38,18 @@ public sealed interface Command {
     /** Rotates the keys that departed temporary nodes know, if there are any. Requires format level 7. */
     record RetireKeys() implements Command {}
 
+    /** Stores a scoped token. Requires format level 8, which the workers must support too. */
+    record CreateToken(TokenEntry token) implements Command {}
+
+    /** Adds a temporary worker that has presented the scoped token with the given ID. Requires format level 8. */
+    record AddScopedNode(NodeEntry node, String token) implements Command {}
+
+    /** Removes a scoped token and its nodes, and rotates the keys that they know. Requires format level 8. */
+    record RevokeToken(String token) implements Command {}
+
+    /** Turns on {@link ClusterState#requiresVerified}. Requires format level 8, which the workers must support too. */
+    record RequireVerified() implements Command {}
+
     /** Promotes a worker, or demotes a manager. */
     record SetRole(String node, Role role) implements Command {}
 
@@ -273,6 +285,7 @@ public sealed interface Command {
                 Math.max(
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
+            case CreateToken _, AddScopedNode _, RevokeToken _, RequireVerified _ -> 8;
             case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;
             case UpdateService update when update.switchesMode() -> 7;
             case UpdateService update -> Math.max(ServiceEntry.minLevel(update.settings()), 3);

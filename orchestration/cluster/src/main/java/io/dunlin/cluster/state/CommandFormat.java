@@ -5,6 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
@@ -12,6 +13,7 @@ import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.InitSwarm;
@@ -27,7 +29,9 @@ import io.dunlin.cluster.state.Command.RemoveTemporaryNode;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RequireVerified;
 import io.dunlin.cluster.state.Command.RetireKeys;
+import io.dunlin.cluster.state.Command.RevokeToken;
 import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
@@ -128,6 +132,13 @@ final class CommandFormat {
             case AddTemporaryNode(var node) -> node.write(out.int32(35));
             case RemoveTemporaryNode(var node) -> out.int32(36).string(node);
             case RetireKeys _ -> out.int32(37);
+            case CreateToken(var token) -> token.write(out.int32(38));
+            case AddScopedNode(var node, var token) -> {
+                node.write(out.int32(39));
+                out.string(token);
+            }
+            case RevokeToken(var token) -> out.int32(40).string(token);
+            case RequireVerified _ -> out.int32(41);
         }
     }
 
@@ -181,6 +192,10 @@ final class CommandFormat {
             case 35 -> new AddTemporaryNode(NodeEntry.read(in));
             case 36 -> new RemoveTemporaryNode(in.string());
             case 37 -> new RetireKeys();
+            case 38 -> new CreateToken(TokenEntry.read(in));
+            case 39 -> new AddScopedNode(NodeEntry.read(in), in.string());
+            case 40 -> new RevokeToken(in.string());
+            case 41 -> new RequireVerified();
             default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }

@@ -2,6 +2,8 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.CreateToken;
+import io.dunlin.cluster.state.Command.RequireVerified;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.Outcome.Reason;
 import java.util.Collection;
@@ -9,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Keeps access rules and multicast out of a swarm that has a node below {@link ClusterState#EXTENDED_LEVEL}, and such
- * nodes out of a swarm that uses them. Such a node would leave its backends open, and its endpoints without multicast.
+ * Keeps a feature out of a swarm that has a node without it, and such nodes out of a swarm that uses it. A node below
+ * {@link ClusterState#EXTENDED_LEVEL} would leave its backends open, and its endpoints without multicast. A node below
+ * {@link ClusterState#VERIFIED_LEVEL} cannot be verified, and would accept services and labels outside a token's scope.
  * All nodes count, because any of them may be given a task or attach an endpoint.
  */
 public final class FeatureGate {
@@ -26,13 +29,20 @@ public final class FeatureGate {
                 requireAll(nodes, "the updated service has access rules");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
+            case CreateToken _ -> requireAll(nodes, ClusterState.VERIFIED_LEVEL, "a scoped token restricts identities");
+            case RequireVerified _ ->
+                requireAll(nodes, ClusterState.VERIFIED_LEVEL, "require-verified needs verified identities");
             default -> Optional.empty();
         };
     }
 
     private static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, String feature) {
+        return requireAll(nodes, ClusterState.EXTENDED_LEVEL, feature);
+    }
+
+    private static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, int level, String feature) {
         String older = nodes.stream()
-                .filter(node -> node.level() < ClusterState.EXTENDED_LEVEL)
+                .filter(node -> node.level() < level)
                 .map(NodeEntry::describe)
                 .collect(Collectors.joining(", "));
         return older.isEmpty()
@@ -43,7 +53,25 @@ public final class FeatureGate {
 
     /** Returns the rejection of a node that joins, or reports another version, without a feature that is in use. */
     static Optional<Outcome> refusal(StateData data, NodeEntry node) {
-        if (node.level() >= ClusterState.EXTENDED_LEVEL) {
+        return extendedFeature(data, node.level())
+                .or(() -> verifiedFeature(data, node.level()))
+                .map(feature -> Outcome.rejected(
+                        Reason.TOO_NEW,
+                        "node " + node.describe() + " runs a version that does not support " + feature
+                                + ": upgrade it first"));
+    }
+
+    private static Optional<String> verifiedFeature(StateData data, int level) {
+        if (level >= ClusterState.VERIFIED_LEVEL) {
+            return Optional.empty();
+        }
+        return data.requiresVerified
+                ? Optional.of("verified identities, which this swarm requires")
+                : data.tokens.all().stream().findFirst().map(_ -> "the scoped tokens of this swarm");
+    }
+
+    private static Optional<String> extendedFeature(StateData data, int level) {
+        if (level >= ClusterState.EXTENDED_LEVEL) {
             return Optional.empty();
         }
         return data.services.all().stream()
@@ -53,10 +81,6 @@ public final class FeatureGate {
                 .or(() -> data.networks.all().stream()
                         .filter(NetworkEntry::hasMulticast)
                         .map(network -> "multicast in network " + network.name())
-                        .findFirst())
-                .map(feature -> Outcome.rejected(
-                        Reason.TOO_NEW,
-                        "node " + node.describe() + " runs a version that does not support " + feature
-                                + ": upgrade it first"));
+                        .findFirst());
     }
 }

@@ -120,6 +120,7 @@ final class NodeTransitions {
     }
 
     private void releaseResources(String node, Optional<String> successor) {
+        data.tokens.removeNode(node);
         data.networks.handOver(node, successor, data.nowMillis);
         data.trust.removeNode(node);
         data.outcomes.removeNode(node);
@@ -129,6 +130,25 @@ final class NodeTransitions {
 
     Outcome addTemporary(NodeEntry node) {
         return Transitions.ifDone(add(new AddNode(node.worker(), "")), () -> data.temporary.add(node.id()));
+    }
+
+    Outcome addScoped(NodeEntry node, String token) {
+        return data.tokens
+                .refusal(token, node.id())
+                .orElseGet(() -> Transitions.ifDone(addTemporary(node), () -> data.tokens.addNode(node.id(), token)));
+    }
+
+    /**
+     * Removes a token with its nodes. They share one immediate key rotation, which also covers the token's nodes that
+     * have departed in the last minutes.
+     */
+    Outcome revoke(String token) {
+        if (data.tokens.find(token).isEmpty()) {
+            return Outcome.rejected(Reason.NOT_FOUND, "token " + token + " not found");
+        }
+        data.tokens.nodesOf(token).forEach(this::removeTemporary);
+        data.tokens.remove(token);
+        return retireKeys();
     }
 
     Outcome removeTemporary(String id) {

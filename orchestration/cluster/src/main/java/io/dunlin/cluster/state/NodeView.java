@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.ipam.Address;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * @param removed the names of the most recently removed nodes, which must not receive keys
  * @param keysDueMillis the time of the next data-path key rotation, in milliseconds since the epoch
  * @param networks the networks in which the node has endpoints or tasks, and those with a service published on the
- *     ingress routing mesh
+ *     ingress routing mesh unless the node has a scope
  * @param endpoints the node's endpoints
  * @param services the services of those networks, each with only its attachments to those networks. Published ports
  *     are omitted if the service's own network is not among them
@@ -28,6 +29,8 @@ import java.util.Optional;
  * @param isExtended whether both the swarm and the node are at {@link ClusterState#EXTENDED_LEVEL}. Otherwise the view
  *     has none of that level's fields, and the managers drop them from the node's reports
  * @param finishedTasks the IDs of the node's tasks that are in the history, and whose logs it must keep
+ * @param requiresVerified whether the node must refuse identities that are not verified
+ * @param scope what the node itself may use, if it has joined with a scoped token
  */
 public record NodeView(
         String swarm,
@@ -44,7 +47,9 @@ public record NodeView(
         List<ServiceEntry> services,
         Optional<List<Task>> tasks,
         boolean isExtended,
-        List<String> finishedTasks) {
+        List<String> finishedTasks,
+        boolean requiresVerified,
+        Optional<Scope> scope) {
     public NodeView {
         managers = List.copyOf(managers);
         roots = List.copyOf(roots);
@@ -58,11 +63,16 @@ public record NodeView(
 
     /** Returns a copy with other services. */
     public NodeView withServices(List<ServiceEntry> others) {
-        return with(others, tasks, isExtended, finishedTasks);
+        return with(others, tasks, isExtended, finishedTasks, requiresVerified, scope);
     }
 
     private NodeView with(
-            List<ServiceEntry> newServices, Optional<List<Task>> newTasks, boolean extended, List<String> finished) {
+            List<ServiceEntry> newServices,
+            Optional<List<Task>> newTasks,
+            boolean extended,
+            List<String> finished,
+            boolean verified,
+            Optional<Scope> newScope) {
         return new NodeView(
                 swarm,
                 name,
@@ -78,7 +88,9 @@ public record NodeView(
                 newServices,
                 newTasks,
                 extended,
-                finished);
+                finished,
+                verified,
+                newScope);
     }
 
     /** Returns the networks of one of this node's tasks, in the order of its specification; empty if its service has been removed. */
@@ -211,6 +223,10 @@ public record NodeView(
             tasks.orElseThrow().forEach(task -> task.writeExtension(bytes));
             bytes.list(finishedTasks, ByteWriter::string);
         }
+        if (requiresVerified || scope.isPresent()) { // Version 0.3.0 expects it to end here, and is kept out otherwise.
+            bytes.bool(requiresVerified).bool(scope.isPresent());
+            scope.ifPresent(own -> own.write(bytes));
+        }
         return bytes.toBytes();
     }
 
@@ -230,7 +246,7 @@ public record NodeView(
     /**
      * Parses the output of {@link #toBytes}.
      *
-     * @throws io.dunlin.cluster.bytes.MalformedBytesException if the bytes are malformed, or were written by a later
+     * @throws MalformedBytesException if the bytes are malformed, or were written by a later
      *     version
      */
     public static NodeView read(byte[] bytes) {
@@ -250,9 +266,14 @@ public record NodeView(
                 in.list(ServiceEntry::read),
                 in.isAtEnd() ? Optional.empty() : Optional.of(in.list(Task::read)),
                 false,
-                List.of());
+                List.of(),
+                false,
+                Optional.empty());
         if (!in.isAtEnd()) {
             view = view.readExtension(in);
+        }
+        if (!in.isAtEnd()) {
+            view = view.readRestrictions(in);
         }
         in.requireEnd();
         return view;
@@ -264,6 +285,17 @@ public record NodeView(
                 tasks.map(
                         all -> all.stream().map(task -> task.readExtension(in)).toList()),
                 true,
-                in.list(ByteReader::string));
+                in.list(ByteReader::string),
+                false,
+                Optional.empty());
+    }
+
+    private NodeView readRestrictions(ByteReader in) {
+        boolean verified = in.bool();
+        Optional<Scope> own = in.bool() ? Optional.of(Scope.read(in)) : Optional.empty();
+        if (!verified && own.isEmpty()) { // Each view has exactly one encoding.
+            throw new MalformedBytesException("the view is marked as restricted, but has no restrictions");
+        }
+        return with(services, tasks, isExtended, finishedTasks, verified, own);
     }
 }

@@ -15,7 +15,8 @@ import java.util.List;
  *
  * <p>The fields that {@link ClusterState#EXTENDED_LEVEL} adds to services, tasks, capacities and secrets follow the
  * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last,
- * followed by the temporary nodes if the swarm has had any.
+ * followed by the temporary nodes if the swarm has had any. {@link ClusterState#VERIFIED_LEVEL} always has the temporary
+ * nodes, and appends the scoped tokens and {@code requiresVerified}.
  */
 final class StateData {
     String swarm = "";
@@ -32,6 +33,8 @@ final class StateData {
     Tasks tasks = new Tasks();
     Secrets secrets = new Secrets();
     final TemporaryNodes temporary = new TemporaryNodes();
+    final ScopedTokens tokens = new ScopedTokens();
+    boolean requiresVerified;
     final Revisions revisions = new Revisions(this);
     long changes;
 
@@ -104,9 +107,13 @@ final class StateData {
             secrets.writeExtension(out);
             networks.writeExtension(out);
             revisions.write(out);
-            if (!temporary.isEmpty()) {
+            if (!temporary.isEmpty() || level >= ClusterState.VERIFIED_LEVEL) {
                 temporary.write(out);
             }
+        }
+        if (level >= ClusterState.VERIFIED_LEVEL) {
+            tokens.write(out);
+            out.bool(requiresVerified);
         }
         return out.toBytes();
     }
@@ -139,6 +146,10 @@ final class StateData {
             if (!in.isAtEnd()) {
                 state.temporary.read(in);
             }
+        }
+        if (level >= ClusterState.VERIFIED_LEVEL) {
+            state.tokens.read(in);
+            state.requiresVerified = in.bool();
         }
         in.requireEnd();
         state.level = level;

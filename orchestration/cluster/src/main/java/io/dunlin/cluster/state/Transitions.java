@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
@@ -9,6 +10,7 @@ import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.InitSwarm;
@@ -24,7 +26,9 @@ import io.dunlin.cluster.state.Command.RemoveTemporaryNode;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RequireVerified;
 import io.dunlin.cluster.state.Command.RetireKeys;
+import io.dunlin.cluster.state.Command.RevokeToken;
 import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
@@ -78,7 +82,7 @@ final class Transitions {
         if (sender.isPresent() && !Permissions.allow(sender.get(), request.command())) {
             return Permissions.notAManager();
         }
-        Optional<Outcome> known = data.outcomes.lookUp(request);
+        Optional<Outcome> known = data.outcomes.lookUp(request).or(() -> Permissions.checkScope(data, request));
         if (known.isPresent()) {
             return known.get();
         }
@@ -87,6 +91,8 @@ final class Transitions {
         Outcome outcome = apply(request.command().atLevel(data.level));
         completeRotation();
         if (!roots.equals(data.trust.roots())) {
+            // A token identifies the root CA, and a former manager may have created it.
+            data.tokens.supersedeAll();
             data.revisions.onSwarmChanged();
         }
         data.changes++;
@@ -112,6 +118,14 @@ final class Transitions {
             case AddTemporaryNode(var node) -> nodes.addTemporary(node);
             case RemoveTemporaryNode(var node) -> nodes.removeTemporary(node);
             case RetireKeys _ -> nodes.retireKeys();
+            case CreateToken(var token) -> createToken(token);
+            case AddScopedNode(var node, var token) -> nodes.addScoped(node, token);
+            case RevokeToken(var token) -> nodes.revoke(token);
+            case RequireVerified _ -> {
+                data.requiresVerified = true;
+                data.revisions.onSwarmChanged();
+                yield Outcome.DONE;
+            }
             case SetRole(var node, var role) -> nodes.change(node, () -> nodes.setRole(node, role));
             case SetNode(var node, var availability, var labels) ->
                 nodes.change(node, () -> data.nodes.change(node, before -> before.settings(availability, labels)));
@@ -191,6 +205,15 @@ final class Transitions {
             consequence.run();
         }
         return outcome;
+    }
+
+    private Outcome createToken(TokenEntry token) {
+        return data.trust.roots().size() > 1
+                ? Outcome.rejected(
+                        Reason.NOT_ALLOWED,
+                        "the root CA is being rotated, and a token would stop working when that completes:"
+                                + " wait until \"swarm ca\" lists no more nodes, or remove them")
+                : data.tokens.create(token);
     }
 
     private Outcome update(UpdateSecret update) {
@@ -276,6 +299,7 @@ final class Transitions {
     }
 
     Outcome restore(NodeEntry manager) {
+        List.copyOf(data.tokens.all()).forEach(token -> nodes.revoke(token.id()));
         String replaced = data.nodes.all().stream()
                 .filter(node -> node.name().equalsIgnoreCase(manager.name()))
                 .map(NodeEntry::id)

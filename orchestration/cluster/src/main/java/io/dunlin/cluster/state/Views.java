@@ -2,12 +2,14 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.AddScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.InitSwarm;
 import io.dunlin.cluster.state.Command.PlanTasks;
@@ -51,8 +53,9 @@ public final class Views {
     /** Returns a node's current view. A node that is not a member gets only the swarm-wide fields. */
     public static NodeView of(ClusterState state, String node) {
         boolean isMember = state.node(node).isPresent();
+        Optional<Scope> scope = state.scope(node);
         Set<String> published = state.services().stream()
-                .filter(service -> isMember && isPublished(service))
+                .filter(service -> isMember && scope.isEmpty() && isPublished(service))
                 .map(ServiceEntry::network)
                 .collect(Collectors.toSet());
         List<TaskEntry> tasks = state.tasksOn(node);
@@ -99,7 +102,9 @@ public final class Views {
                 state.history().stream()
                         .filter(task -> isExtended && task.node().equals(node))
                         .map(TaskEntry::id)
-                        .toList());
+                        .toList(),
+                isExtended && state.requiresVerified(),
+                scope);
     }
 
     private static List<ServiceEntry> services(
@@ -202,13 +207,14 @@ public final class Views {
                         ? _ -> true
                         : node.id()::equals;
             case AddTemporaryNode(var node) -> affected(state, new AddNode(node.worker(), ""));
+            case AddScopedNode add -> affected(state, new AddTemporaryNode(add.node()));
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
             case RotateToken _ -> {
                 boolean rotatesKeys = state.temporaryNodes().isRotationPending();
                 yield _ -> rotatesKeys;
             }
-            case SetNode _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
+            case SetNode _, CreateNetwork _, CreateToken _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
             case SealSecretsKey _, CreateSecret _, UpdateSecret _, RemoveSecret _ -> _ -> false;
             case PlanTasks plan -> ofPlan(state, plan);
             case ReportTasks report -> ofReport(state, report);
