@@ -573,6 +573,52 @@ paths:
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Trust'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /swarm-require-verified:
+    post:
+      summary: "Makes the swarm refuse nodes and identities that cannot be verified. This cannot be undone"
+      responses:
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /tokens:
+    get:
+      summary: "Lists the swarm's scoped tokens, or the one with the given name or ID"
+      parameters:
+        - {name: name, in: query, schema: {type: string}}
+      responses:
+        '200': {description: The tokens without their secrets, content: {application/json: {schema: {$ref: '#/components/schemas/Tokens'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /create-token:
+    post:
+      summary: "Creates a scoped token"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, networks]
+              properties:
+                name: {type: string}
+                networks: {type: array, items: {type: string}}
+                services: {type: array, items: {type: string}}
+                labels: {type: object, additionalProperties: {type: string}}
+                ttlSeconds: {type: integer, default: 86400}
+      responses:
+        '200': {description: The new token with its secret, content: {application/json: {schema: {$ref: '#/components/schemas/Tokens'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /remove-token:
+    post:
+      summary: "Revokes a scoped token and removes its nodes"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+      responses:
+        '200': {description: The revoked token, content: {application/json: {schema: {$ref: '#/components/schemas/Tokens'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /swarm-backup:
     post:
       summary: "Writes a backup of the swarm to a new file"
@@ -756,6 +802,7 @@ components:
         role: {type: string}
         managers: {type: array, items: {type: string}}
         trouble: {type: string}
+        requiresVerified: {type: boolean}
         token: {type: string}
         isOutboundOnly: {type: boolean}
         warning: {type: string}
@@ -764,6 +811,20 @@ components:
       properties:
         socket: {type: string, description: Absent if the node does not serve the Engine API}
         reason: {type: string, description: Why there is no socket}
+    Tokens: {type: object, properties: {tokens: {type: array, items: {$ref: '#/components/schemas/Token'}}}}
+    Token:
+      type: object
+      properties:
+        id: {type: string}
+        name: {type: string}
+        token: {type: string, description: Only in the reply to create-token}
+        networks: {type: array, items: {type: string}}
+        services: {type: array, items: {type: string}}
+        labels: {type: object, additionalProperties: {type: string}}
+        created: {type: string, format: date-time}
+        expires: {type: string, format: date-time}
+        isSuperseded: {type: boolean, description: Whether a rotation of the root CA has stopped it from admitting nodes}
+        nodes: {type: array, items: {type: string}}
     Trust:
       type: object
       properties:

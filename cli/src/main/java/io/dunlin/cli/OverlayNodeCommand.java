@@ -30,6 +30,7 @@ import picocli.CommandLine.Command;
             IpamCommand.class,
             ServiceCommand.class,
             StackCommand.class,
+            TokenCommand.class,
             SecretCommand.class,
             ConfigCommand.class,
             SwarmCommand.class,

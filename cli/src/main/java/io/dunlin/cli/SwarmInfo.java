@@ -84,6 +84,9 @@ record SwarmInfo(
         lines.add(state + ", ID " + member.swarm());
         lines.add("node " + member.name() + " (" + member.node() + "), " + member.role());
         lines.add("manager addresses: " + String.join(", ", member.managers()));
+        if (member.requiresVerified()) {
+            lines.add("verified identities are required");
+        }
         if (nodes != null) {
             lines.add("nodes: " + nodes.ready() + " of " + nodes.total() + " ready; managers: "
                     + nodes.reachableManagers() + " of " + nodes.managers() + " reachable");

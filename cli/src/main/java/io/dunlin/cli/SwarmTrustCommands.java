@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
+import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
@@ -13,11 +14,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code overlay-node swarm ca} and {@code swarm update} commands, which manage the swarm's root CA and the
- * validity period of node certificates.
+ * The {@code overlay-node swarm ca} and {@code swarm update} commands, which manage the swarm's root CA, the
+ * validity period of node certificates, and whether identities must be verified.
  */
 final class SwarmTrustCommands {
     private SwarmTrustCommands() {}
+
+    /** Parses the value of an option as a duration, in seconds. */
+    static int seconds(String option, String text) {
+        long seconds;
+        try {
+            seconds = NodeFile.duration(text).toSeconds();
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(option + " " + e.getMessage(), e);
+        }
+        if (seconds != (int) seconds) {
+            throw new BadInput(option + " " + text + " is out of range: expected at most 68 years");
+        }
+        return (int) seconds;
+    }
 
     @Command(
             name = "ca",
@@ -68,7 +83,7 @@ final class SwarmTrustCommands {
     @Command(
             name = "update",
             description = {"Update the swarm's settings.", "Run this command on a manager."},
-            footer = {"  overlay-node swarm update --cert-expiry 720h"})
+            footer = {"  overlay-node swarm update --cert-expiry 720h", "  overlay-node swarm update --require-verified"})
     static final class Update extends ClientCommand {
         @Option(
                 names = "--cert-expiry",
@@ -77,26 +92,30 @@ final class SwarmTrustCommands {
                         "Set the validity period of new node certificates, such as 2160h (minimum 1h). Certificates are renewed halfway through this period.")
         private @Nullable String expiry;
 
+        @Option(
+                names = "--require-verified",
+                description =
+                        "Refuse nodes of version 0.3.0 and earlier, and identities that are not verified. This cannot be undone.")
+        private boolean requiresVerified;
+
+        private @Nullable Integer seconds;
+
         @Override
         void validate() {
-            if (expiry == null) {
-                throw new BadInput("nothing to update: specify --cert-expiry");
+            if (expiry == null && !requiresVerified) {
+                throw new BadInput("nothing to update: specify --cert-expiry or --require-verified");
             }
+            seconds = expiry == null ? null : seconds("--cert-expiry", expiry);
         }
 
         @Override
         Output execute(ControlClient node) throws IOException {
-            long seconds;
-            try {
-                seconds = NodeFile.duration(String.valueOf(expiry)).toSeconds();
-            } catch (IllegalArgumentException e) {
-                throw new BadInput("--cert-expiry " + e.getMessage(), e);
+            // The change that cannot be undone comes last, so that an invalid validity period prevents it.
+            Object reply = node.sendAndWait(new ConfigureCa(false, seconds));
+            if (requiresVerified) {
+                reply = node.sendAndWait(new RequireVerified());
             }
-            if (seconds != (int) seconds) {
-                throw new BadInput("--cert-expiry " + expiry + " is out of range: expected at most 68 years");
-            }
-            TrustReply trust = node.sendAndWait(new ConfigureCa(false, (int) seconds));
-            return new Output(trust, List.of("Swarm updated."));
+            return new Output(reply, List.of("Swarm updated."));
         }
     }
 }

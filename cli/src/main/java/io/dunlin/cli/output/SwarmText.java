@@ -2,13 +2,14 @@ package io.dunlin.cli.output;
 
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
+import io.dunlin.daemon.api.reply.TokensReply;
 import io.dunlin.node.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Formats the nodes and secrets of a swarm. */
+/** Formats the nodes, tokens and secrets of a swarm. */
 public final class SwarmText {
     private SwarmText() {}
 
@@ -77,6 +78,47 @@ public final class SwarmText {
             lines.add("  engine labels: " + new TreeMap<>(node.engineLabels()));
         }
         return lines;
+    }
+
+    public static List<String> tokens(TokensReply reply) {
+        var table = new Table("ID", "NAME", "NETWORKS", "SERVICES", "LABELS", "NODES", "EXPIRES", "STATUS");
+        for (TokensReply.Token token : reply.tokens()) {
+            table.row(
+                    token.id(),
+                    token.name(),
+                    String.join(",", token.networks()),
+                    String.join(",", token.services()),
+                    String.join(",", labels(token)),
+                    String.valueOf(token.nodes().size()),
+                    token.expires(),
+                    token.isSuperseded() ? "Superseded" : "Active");
+        }
+        return table.lines("");
+    }
+
+    public static List<String> token(TokensReply.Token token) {
+        var lines = new ArrayList<>(List.of(
+                "token " + token.name() + " (" + token.id() + ")",
+                "  created " + token.created() + ", expires " + token.expires(),
+                "  networks: " + listOrNone(token.networks()),
+                "  services: " + listOrNone(token.services()),
+                "  labels: " + listOrNone(labels(token)),
+                "  nodes: " + listOrNone(token.nodes())));
+        if (token.isSuperseded()) {
+            lines.add("  superseded: the root CA has been rotated, so it admits no more nodes");
+        }
+        return lines;
+    }
+
+    private static List<String> labels(TokensReply.Token token) {
+        return new TreeMap<>(token.labels())
+                .entrySet().stream()
+                        .map(label -> label.getKey() + "=" + label.getValue())
+                        .toList();
+    }
+
+    private static String listOrNone(List<String> values) {
+        return values.isEmpty() ? "none" : String.join(", ", values);
     }
 
     public static List<String> secrets(SecretsReply reply) {

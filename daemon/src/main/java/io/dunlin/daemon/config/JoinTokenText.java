@@ -53,7 +53,7 @@ public final class JoinTokenText {
         if (tokens.isEmpty()) {
             throw new BadInput(
                     "invalid join token: " + source
-                            + " contains none. A token starts with SWMTKN-1-; run \"swarm join-token worker\" on a manager to print it");
+                            + " contains none. A token starts with SWMTKN-; run \"swarm join-token worker\" or \"token create\" on a manager to print one");
         }
         if (tokens.size() > 1) {
             throw new BadInput(source + " contains " + tokens.size() + " different join tokens: keep one");

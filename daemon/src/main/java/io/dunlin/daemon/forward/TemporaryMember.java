@@ -88,6 +88,14 @@ record TemporaryMember(SwarmMembership membership, EmbeddedNode node, String net
         return new InetSocketAddress(member.host(), member.port());
     }
 
+    private static boolean hasNetwork(SwarmMembership membership, String network) {
+        try {
+            return membership.hasNetwork(network);
+        } catch (IllegalStateException e) {
+            throw new BadInput(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private static String choose(SwarmMembership membership, @Nullable String requested) throws IOException {
         List<String> attachable = membership.attachableNetworks();
         String names = String.join(", ", attachable);
@@ -104,7 +112,7 @@ record TemporaryMember(SwarmMembership membership, EmbeddedNode node, String net
         return attachable.stream()
                 .filter(requested::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new BadInput((membership.hasNetwork(requested)
+                .orElseThrow(() -> new BadInput((hasNetwork(membership, requested)
                                 ? "network " + requested + " is not attachable, so only the swarm's tasks can use it: "
                                 : "the swarm has no network \"" + requested + "\": ")
                         + (attachable.isEmpty() ? create : "expected one of " + names)));

@@ -50,8 +50,12 @@ import io.dunlin.daemon.api.request.SwarmRequests.GetSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
+import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
+import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
+import io.dunlin.daemon.api.request.TokenRequests.RemoveToken;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.paths.PathHandler;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
@@ -89,6 +93,7 @@ public final class Routes {
                     Route.of(StopTasks.class, _ -> swarm.stopTasks()),
                     Route.of(GetJoinToken.class, swarm::joinToken),
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
+                    Route.of(RequireVerified.class, _ -> swarm.requireVerified()).rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),
                     Route.of(RestoreSwarm.class, swarm::restore)));
             // Placeholder routes that return an error explaining why the swarm is unavailable. A running swarm node
@@ -182,6 +187,7 @@ public final class Routes {
         var tasks = new TaskHandler(swarm);
         var logs = new LogHandler(swarm);
         var secrets = new SecretHandler(swarm);
+        var tokens = new TokenHandler(swarm);
         var configs = new ConfigHandler(swarm);
         var members = new MemberHandler(swarm, problems);
         return rejectingConflicts(
@@ -195,6 +201,9 @@ public final class Routes {
                 Route.of(ListConfigs.class, configs::list),
                 Route.of(CreateConfig.class, configs::create),
                 Route.of(RemoveConfig.class, configs::remove),
+                Route.of(ListTokens.class, tokens::list),
+                Route.of(CreateToken.class, tokens::create),
+                Route.of(RemoveToken.class, tokens::remove),
                 Route.of(ListNodes.class, members::list),
                 Route.of(UpdateNode.class, members::update),
                 Route.of(RemoveNode.class, members::remove));

@@ -123,6 +123,11 @@ public record SwarmHandler(SwarmHost host) {
                 credentials.certificateLifetime().toSeconds());
     }
 
+    SwarmReply requireVerified() throws IOException {
+        host.runningSwarm().get().orElseThrow(this::unavailable).swarm().requireVerified();
+        return status();
+    }
+
     SwarmReply backUp(BackUpSwarm request) throws IOException {
         host.backup(Path.of(request.file()));
         return status();

@@ -24,6 +24,7 @@ import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.reply.TokensReply;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.reply.WhoisReply;
 import io.dunlin.daemon.api.request.CallerRequests;
@@ -40,6 +41,7 @@ import io.dunlin.daemon.api.request.RequestSchema;
 import io.dunlin.daemon.api.request.SecretRequests;
 import io.dunlin.daemon.api.request.ServiceRequests;
 import io.dunlin.daemon.api.request.SwarmRequests;
+import io.dunlin.daemon.api.request.TokenRequests;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.RegistryLogin;
@@ -116,6 +118,7 @@ class OpenApiTest extends NodeUnderControl {
                         LogRequests.class,
                         CaptureRequests.class,
                         SecretRequests.class,
+                        TokenRequests.class,
                         ConfigRequests.class,
                         CallerRequests.class,
                         MemberRequests.class,
@@ -187,6 +190,7 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Task", TasksReply.Task.class),
                         Map.entry("Output", OutputReply.Output.class),
                         Map.entry("Secret", SecretsReply.Secret.class),
+                        Map.entry("Token", TokensReply.Token.class),
                         Map.entry("Swarm", SwarmReply.class),
                         Map.entry("EngineApi", EngineApiReply.class),
                         Map.entry("Trust", TrustReply.class),

@@ -60,6 +60,14 @@ public interface AddressAuthority {
      */
     List<IpAddress> attach(String network, String endpoint, List<IpAddress> wanted) throws IOException;
 
+    /**
+     * Checks that this node may give an endpoint these services and labels, so that the application learns of a mistake
+     * that would make the other nodes ignore them. Does not block.
+     *
+     * @throws IllegalStateException if one of them is outside the scope of the node's token
+     */
+    default void checkScope(List<String> services, Map<String, String> labels) {}
+
     /** Returns the reason why the endpoint's allocation has been revoked, or empty if it is valid. Does not block. */
     Optional<String> refusal(String network, String endpoint);
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * later versions may add methods.
  *
  * <p>A node is identified by its name, its ID or a prefix of its ID; a network or service by its name or ID. All
- * methods except {@link #networks}, {@link #network}, {@link #services} and {@link #trouble} require a manager: on a worker they throw an
+ * methods except {@link #networks}, {@link #network}, {@link #services}, {@link #requiresVerified} and {@link #trouble} require a manager: on a worker they throw an
  * {@link IOException} that lists the managers. An {@code IOException} is also thrown if the managers have no quorum or
  * are unreachable. A {@link SwarmException} means that the managers rejected the request, and gives the reason.
  */
@@ -83,6 +83,57 @@ public interface Swarm {
      * @return the node's state before the removal
      */
     SwarmMember remove(String node, boolean isForced) throws IOException;
+
+    /** Returns whether the swarm {@linkplain #requireVerified requires verified identities}, as this node last learned. */
+    default boolean requiresVerified() {
+        return false;
+    }
+
+    /**
+     * Makes the swarm refuse nodes of version 0.3.0 and earlier, and its nodes refuse identities that are not verified. This
+     * cannot be undone.
+     *
+     * @throws SwarmException if such nodes are members; the message names them
+     */
+    default void requireVerified() throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support verified identities");
+    }
+
+    // ------------------------------------------------------------------ scoped tokens
+
+    /** Returns the scoped tokens, ordered by name. */
+    default List<SwarmToken> tokens() throws IOException {
+        throw noTokens();
+    }
+
+    /** Looks up a scoped token by name or ID. */
+    default SwarmToken token(String token) throws IOException {
+        throw noTokens();
+    }
+
+    /**
+     * Creates a scoped token. Only the result of this call has its {@linkplain SwarmToken#secret secret}. A {@link
+     * MemorySwarm} has no tokens.
+     *
+     * @throws SwarmException if the name is taken, a network is missing or not attachable, the root CA is being rotated, or
+     *     a node runs version 0.3.0 or earlier
+     */
+    default SwarmToken createToken(SwarmTokenSpec token) throws IOException {
+        throw noTokens();
+    }
+
+    /**
+     * Revokes a scoped token, given its name or ID. Its nodes are removed, and all keys that they know are rotated.
+     *
+     * @return the token's state before the revocation
+     */
+    default SwarmToken revokeToken(String token) throws IOException {
+        throw noTokens();
+    }
+
+    private static UnsupportedOperationException noTokens() {
+        return new UnsupportedOperationException("this swarm does not support scoped tokens");
+    }
 
     // ------------------------------------------------------------------ networks
 

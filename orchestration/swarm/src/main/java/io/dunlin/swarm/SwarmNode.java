@@ -73,7 +73,8 @@ public final class SwarmNode implements AutoCloseable {
      * Joins an existing swarm.
      *
      * @param token the join token, which determines the node's role; get it from {@link #joinToken} or
-     *     {@code overlay-node swarm join-token} on a manager
+     *     {@code overlay-node swarm join-token} on a manager. A temporary node can use a
+     *     {@linkplain Swarm#createToken scoped token} instead
      * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond. The gossip port
      *     or the TLS port of any member works too
      * @throws IllegalArgumentException if the token is malformed

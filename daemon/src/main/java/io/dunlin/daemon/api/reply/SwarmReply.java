@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param role "worker" or "manager"
  * @param managers the addresses of the managers
  * @param trouble the reason why the node cannot reach a manager, or empty if it can
+ * @param requiresVerified whether the swarm refuses nodes and identities that cannot be verified
  * @param token a join token, or null if the request does not return one
  * @param isOutboundOnly whether a node that has just joined cannot be dialed, and is reached through other members
  * @param warning why a node that has just joined can neither be dialed nor become outbound-only, or null
@@ -29,6 +30,7 @@ public record SwarmReply(
         String role,
         List<String> managers,
         String trouble,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) boolean requiresVerified,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token,
 
@@ -49,6 +51,7 @@ public record SwarmReply(
                 status.isManager() ? "manager" : "worker",
                 status.managers().stream().map(HostPort::toString).toList(),
                 status.error(),
+                status.requiresVerified(),
                 token,
                 false,
                 null);
@@ -63,6 +66,7 @@ public record SwarmReply(
                 role,
                 managers,
                 trouble,
+                requiresVerified,
                 token,
                 reachability.state() == Reachability.State.OUTBOUND_ONLY,
                 reachability.state() == Reachability.State.UNREACHABLE ? reachability.reason() : null);

@@ -79,6 +79,10 @@ public final class SwarmRequests {
     @Operation(name = "swarm-ca", kind = COMMAND)
     public record ConfigureCa(boolean rotate, @Nullable Integer certificateSeconds) implements Request<TrustReply> {}
 
+    /** Makes the swarm refuse nodes and identities that cannot be verified. This cannot be undone. */
+    @Operation(name = "swarm-require-verified", kind = COMMAND)
+    public record RequireVerified() implements Request<SwarmReply> {}
+
     /** Writes a backup of the swarm to a new file on the node's host. */
     @Operation(name = "swarm-backup", kind = COMMAND)
     public record BackUpSwarm(@JsonProperty(required = true) String file) implements Request<SwarmReply> {}

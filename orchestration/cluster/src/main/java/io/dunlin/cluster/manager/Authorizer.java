@@ -11,6 +11,8 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.NodeKeys;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.Scope;
+import io.dunlin.cluster.state.TokenEntry;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -101,7 +103,26 @@ final class Authorizer {
 
     private void requireNode(Verified caller) throws IOException {
         requireNotRemoved(caller.subject().node());
+        requireNotExpired(caller.subject().node());
         requireOwnKey(caller);
+    }
+
+    /** The leader removes the nodes of an expired token, but only if there is a quorum. */
+    private void requireNotExpired(String node) throws IOException {
+        Optional<TokenEntry> token = store.read(state -> state.tokens().ofNode(node));
+        if (token.isPresent() && token.get().isExpired(clock)) {
+            throw new RejectedException("token " + token.get().name() + ", with which this node has joined, has expired");
+        }
+    }
+
+    /**
+     * Returns the caller's scope, or empty if it has none. A node that this manager does not know gets no answer, because
+     * it may have had a scope: departures are not remembered for good.
+     */
+    Optional<Scope> scope(Optional<X509Certificate> presented) throws IOException {
+        String node = subject(presented).node();
+        return store.read(state -> state.node(node).map(_ -> state.scope(node)))
+                .orElseThrow(() -> new IOException("this manager does not know node " + node));
     }
 
     /** Rejects a certificate whose public key does not belong to the node named in its subject. */

@@ -9,6 +9,10 @@ import java.io.IOException;
 public final class JoinAbortedException extends IOException {
     private static final long serialVersionUID = 1;
 
+    JoinAbortedException(String message) {
+        super(message);
+    }
+
     JoinAbortedException(String message, IOException cause) {
         super(message, cause);
     }

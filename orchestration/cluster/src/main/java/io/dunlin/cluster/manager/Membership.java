@@ -158,8 +158,8 @@ public final class Membership implements ClusterMember, Closeable {
     @Override
     public String problem() {
         if (isTemporary() && isRemoved()) {
-            return "this temporary node was removed from the swarm, by \"node rm\" or after it had lost contact:"
-                    + " start the program again";
+            return "this temporary node was removed from the swarm, by \"node rm\", after it had lost contact, or because"
+                    + " its token has expired or has been revoked: start the program again";
         }
         if (isRemoved()) {
             return "node " + node()

@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.TokenEntry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -41,6 +42,13 @@ final class Registrar {
     private final AddressBook book;
     private final Host host;
 
+    /**
+     * What a valid token entitles its holder to.
+     *
+     * @param token the token's ID if it is scoped
+     */
+    private record Grant(Role role, Optional<String> token) {}
+
     Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, AddressBook book, Host host) {
         this.roots = roots;
         this.consensus = consensus;
@@ -64,7 +72,7 @@ final class Registrar {
      * @param isTemporary whether to add a temporary node, which is a worker whatever its token
      */
     Admission join(ByteReader in, boolean isTemporary) throws IOException {
-        String token = in.string();
+        JoinToken token = parse(in.string());
         byte[] request = in.byteArray();
         String name = in.string();
         int level = in.int32();
@@ -77,13 +85,16 @@ final class Registrar {
             String node = RootCa.node(request);
             // Check the token before the read barrier, so that callers without a valid token cannot append to the Raft
             // log.
-            var _ = role(token);
+            var _ = grant(token, isTemporary);
             catchUp();
-            Role role = role(token);
+            Grant grant = grant(token, isTemporary);
+            Role role = grant.role();
             String unique = store.read(state -> state.nodeNames().nameFor(node, name));
             NodeEntry entry =
                     NodeEntry.of(node, unique, role, level, host.clock().millis());
-            Outcome outcome = isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
+            Outcome outcome = grant.token().isPresent()
+                    ? store.change(new Command.AddScopedNode(entry, grant.token().get()))
+                    : isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(text);
             }
@@ -94,6 +105,9 @@ final class Registrar {
             if (joined.role() == Role.MANAGER && role != Role.MANAGER) {
                 throw new RejectedException(
                         "node " + node + " is a manager of this swarm: it cannot join with a worker token");
+            }
+            if (!store.read(state -> state.tokens().ofNode(node).map(TokenEntry::id)).equals(grant.token())) {
+                throw new RejectedException("node " + node + " has joined this swarm with another token");
             }
             return admit(joined, request);
         } catch (GeneralSecurityException e) {
@@ -112,7 +126,7 @@ final class Registrar {
     /** Returns the role that a join token grants. */
     Role roleOf(String token) throws IOException {
         try {
-            return role(token);
+            return grant(parse(token), true).role();
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -130,16 +144,33 @@ final class Registrar {
         return store.read(state -> state.node(id));
     }
 
-    private Role role(String text) throws IOException, GeneralSecurityException {
-        Map<Role, Integer> rotations = store.read(state -> Map.of(
-                Role.WORKER, state.tokenRotations(Role.WORKER),
-                Role.MANAGER, state.tokenRotations(Role.MANAGER)));
-        JoinToken token;
+    private static JoinToken parse(String text) throws RejectedException {
         try {
-            token = JoinToken.parse(text);
+            return JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
             throw new RejectedException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Grant grant(JoinToken token, boolean isTemporary) throws IOException, GeneralSecurityException {
+        if (!token.isScoped()) {
+            return new Grant(role(token), Optional.empty());
+        }
+        String hash = token.hash();
+        TokenEntry entry = store.read(state -> state.tokens().withHash(hash))
+                .filter(found -> !found.isExpired(host.clock()))
+                .orElseThrow(() -> new RejectedException("this scoped token has expired or has been revoked, or the"
+                        + " swarm's root CA has been rotated: run \"overlay-node token create\" on a manager for a new one"));
+        if (!isTemporary) {
+            throw new RejectedException("a scoped token admits only temporary nodes");
+        }
+        return new Grant(Role.WORKER, Optional.of(entry.id()));
+    }
+
+    private Role role(JoinToken token) throws IOException, GeneralSecurityException {
+        Map<Role, Integer> rotations = store.read(state -> Map.of(
+                Role.WORKER, state.tokenRotations(Role.WORKER),
+                Role.MANAGER, state.tokenRotations(Role.MANAGER)));
         for (Map.Entry<Role, Integer> role : rotations.entrySet()) {
             if (roots.token(role.getKey(), role.getValue()).equals(token)) {
                 return role.getKey();

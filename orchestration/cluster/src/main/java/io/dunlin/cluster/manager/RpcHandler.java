@@ -13,6 +13,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.Scope;
 import io.dunlin.cluster.state.WorkerRequests;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -122,10 +123,10 @@ final class RpcHandler implements RpcServer.Handler {
                 authorizer.requireOwnKey(presented);
                 yield assignments;
             }
-            case FIND -> find(in.string(), in.isAtEnd() ? 0 : in.int64());
+            case FIND -> find(authorizer.scope(presented), in.string(), in.isAtEnd() ? 0 : in.int64());
             case LIST_ATTACHABLE ->
                 new ByteWriter()
-                        .list(components.store.read(RpcHandler::attachableNetworks), ByteWriter::string)
+                        .list(attachableNetworks(authorizer.scope(presented)), ByteWriter::string)
                         .toBytes();
             case NEED ->
                 new ByteWriter()
@@ -262,12 +263,13 @@ final class RpcHandler implements RpcServer.Handler {
                 .toBytes();
     }
 
-    private static List<String> attachableNetworks(ClusterState state) {
-        return state.networks().stream()
+    private List<String> attachableNetworks(Optional<Scope> scope) throws IOException {
+        return components.store.read(state -> state.networks().stream()
                 .filter(NetworkEntry::isAttachable)
                 .map(NetworkEntry::name)
+                .filter(name -> scope.isEmpty() || scope.get().allowsNetwork(name))
                 .sorted()
-                .toList();
+                .toList());
     }
 
     /** Makes the caller try another manager if this one has not applied a log entry that the caller has seen. */
@@ -277,9 +279,14 @@ final class RpcHandler implements RpcServer.Handler {
         }
     }
 
-    private byte[] find(String network, long since) throws IOException {
+    private byte[] find(Optional<Scope> scope, String network, long since) throws IOException {
         requireApplied(since);
         Optional<NetworkEntry> found = components.store.read(state -> state.network(network));
+        if (scope.isPresent()
+                && !scope.get().allowsNetwork(found.map(NetworkEntry::name).orElse(network))) {
+            // The answer is the same whether or not the network exists.
+            throw new RejectedException(scope.get().outsideNetwork(network));
+        }
         if (found.isEmpty()) {
             throw new RejectedException(
                     "network " + network + " not found: create it on a manager with \"overlay-node network create\"");

@@ -53,7 +53,9 @@ record StoredAssignments(WorkerFiles files) {
         files.discardIfOutdated(
                 ASSIGNMENTS,
                 outdated -> decode(outdated)
-                        .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
+                        .filter(earlier -> now.hasStartedTaskSince(earlier)
+                                || now.hasNewRulesSince(earlier)
+                                || now.view().requiresVerified() && !earlier.view().requiresVerified())
                         .isPresent());
     }
 

@@ -42,7 +42,12 @@ public record Scope(List<String> networks, List<String> services, SortedMap<Stri
 
     /** Returns the error message for a network outside the scope, or empty if the scope has it. */
     public Optional<String> refusal(String network) {
-        return allowsNetwork(network) ? Optional.empty() : Optional.of(outside("network", network, networks));
+        return allowsNetwork(network) ? Optional.empty() : Optional.of(outsideNetwork(network));
+    }
+
+    /** Returns the error message for a network that is known to be outside the scope, given its name or ID. */
+    public String outsideNetwork(String network) {
+        return outside("network", network, networks);
     }
 
     /** Returns the error message for an endpoint with a service or label outside the scope, or empty if it has none. */

@@ -16,9 +16,12 @@ class JoinTokenFuzzTest {
         try {
             JoinToken token = JoinToken.parse(text);
             assertThat(token.format()).isEqualTo(text.strip());
+            assertThat(token.isScoped()).isEqualTo(text.contains("-scoped-"));
             assertThat(JoinToken.parse(token.format())).isEqualTo(token);
         } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageStartingWith("invalid join token: expected 85 characters starting with");
+            assertThat(e.getMessage())
+                    .matches("invalid (join token: expected 85|scoped token: expected 90) characters.*")
+                    .doesNotContainPattern("[0-9a-z]{25}");
         }
     }
 }

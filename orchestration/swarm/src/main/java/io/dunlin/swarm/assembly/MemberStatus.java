@@ -12,9 +12,10 @@ import java.util.List;
  * @param isManager whether the node is a manager
  * @param managers the addresses of the managers
  * @param error why the node cannot reach the managers, or an empty string if it can
+ * @param requiresVerified whether the swarm refuses nodes and identities that cannot be verified
  */
 public record MemberStatus(
-        String swarmId, String nodeId, String nodeName, boolean isManager, List<HostPort> managers, String error) {
+        String swarmId, String nodeId, String nodeName, boolean isManager, List<HostPort> managers, String error, boolean requiresVerified) {
     public MemberStatus {
         managers = List.copyOf(managers);
     }

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -272,7 +273,7 @@ public final class SwarmMembership implements Closeable {
                 .map(at -> new HostPort(at.getHostString(), at.getPort()))
                 .toList();
         return new MemberStatus(
-                view.swarm(), membership.node(), view.name(), view.raftId() > 0, managers, membership.problem());
+                view.swarm(), membership.node(), view.name(), view.raftId() > 0, managers, membership.problem(), view.requiresVerified());
     }
 
     /** Returns the UDP port that the swarm's nodes use for the data path. */
@@ -283,8 +284,15 @@ public final class SwarmMembership implements Closeable {
     /**
      * Returns whether the network exists in the swarm. Returns false if the network is not known locally and the
      * managers are unreachable.
+     *
+     * @throws IllegalStateException if the network is outside the scope of this node's token, so that waiting for it is
+     *     pointless
      */
     public boolean hasNetwork(String name) {
+        Optional<String> refusal = view().scope().flatMap(scope -> scope.refusal(name));
+        if (refusal.isPresent()) {
+            throw new IllegalStateException(refusal.get());
+        }
         try {
             return view().networks().stream().map(NetworkEntry::name).anyMatch(name::equalsIgnoreCase)
                     || !membership.network(name).id().isEmpty();

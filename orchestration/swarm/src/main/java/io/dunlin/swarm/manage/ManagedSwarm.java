@@ -2,6 +2,7 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.Command;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -21,11 +22,14 @@ import io.dunlin.swarm.SwarmRole;
 import io.dunlin.swarm.SwarmSecret;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
+import io.dunlin.swarm.SwarmToken;
+import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.swarm.SwarmWatch;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.watch.SwarmWatches;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm} on top of one node's view of the cluster state. */
 public final class ManagedSwarm implements Swarm {
+    /** The maximum time to wait for a committed change to appear in this node's assignments. */
+    private static final Duration UPDATE_TIMEOUT = Duration.ofSeconds(10);
+
     private final ClusterMember member;
     private final ManagedNodes nodes;
     private final ManagedNetworks networks;
@@ -42,6 +49,7 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedTasks tasks;
     private final ManagedSecrets secrets;
     private final ManagedConfigs configs;
+    private final ManagedTokens tokens;
     private final ManagedLogs logs;
     private final ServiceChanges changes;
     private final SwarmWatches watches;
@@ -60,6 +68,7 @@ public final class ManagedSwarm implements Swarm {
         this.tasks = new ManagedTasks(member, summaries);
         this.services = new ManagedServices(member, node, summaries, new ServiceCache());
         this.configs = new ManagedConfigs(member, host);
+        this.tokens = new ManagedTokens(member, host);
         this.watches = new SwarmWatches(member, host);
         this.logs = new ManagedLogs(member);
         this.changes = new ServiceChanges(member, host);
@@ -131,6 +140,37 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmMember remove(String node, boolean isForced) throws IOException {
         return nodes.remove(node, isForced);
+    }
+
+    @Override
+    public boolean requiresVerified() {
+        return member.assignments().orElseThrow().view().requiresVerified();
+    }
+
+    @Override
+    public void requireVerified() throws IOException {
+        Commits.commit(member.requireManager(), new Command.RequireVerified());
+        var _ = member.await(assignments -> assignments.view().requiresVerified(), UPDATE_TIMEOUT);
+    }
+
+    @Override
+    public List<SwarmToken> tokens() throws IOException {
+        return tokens.all();
+    }
+
+    @Override
+    public SwarmToken token(String token) throws IOException {
+        return tokens.find(token);
+    }
+
+    @Override
+    public SwarmToken createToken(SwarmTokenSpec token) throws IOException {
+        return tokens.create(token);
+    }
+
+    @Override
+    public SwarmToken revokeToken(String token) throws IOException {
+        return tokens.revoke(token);
     }
 
     @Override

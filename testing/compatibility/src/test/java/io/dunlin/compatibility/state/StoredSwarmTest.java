@@ -101,7 +101,7 @@ class StoredSwarmTest {
                 command.await("");
             }
         }
-        await(() -> state().level() == ClusterState.NEWEST_LEVEL);
+        await(() -> state().isExtended());
     }
 
     private ClusterState state() {

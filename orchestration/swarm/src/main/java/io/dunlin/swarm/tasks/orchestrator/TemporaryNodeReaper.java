@@ -5,6 +5,7 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.TokenEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,8 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs on the leader. It removes the temporary nodes that have vanished without leaving, and rotates the keys that
- * departed ones know. A new leader starts its timers again, so nothing about them is replicated. Not thread-safe.
+ * Runs on the leader. It removes the temporary nodes that have vanished without leaving, revokes the scoped
+ * tokens that have expired, and rotates the keys that departed nodes know. A new leader starts its timers again, so nothing about them is replicated. Not thread-safe.
  */
 final class TemporaryNodeReaper {
     /** How long a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
@@ -56,6 +57,13 @@ final class TemporaryNodeReaper {
                     && leader.change(new Command.RemoveTemporaryNode(node.id())) instanceof Outcome.Done) {
                 log.accept(
                         "removed temporary node " + node.name() + " (" + node.id() + "), which has stopped responding");
+            }
+        }
+        for (TokenEntry token : leader.read(state -> state.tokens().all().stream()
+                .filter(each -> each.isExpired(host.clock()))
+                .toList())) {
+            if (leader.change(new Command.RevokeToken(token.id())) instanceof Outcome.Done) {
+                log.accept("removed token " + token.name() + " (" + token.id() + ") and its nodes, because it has expired");
             }
         }
         if (leader.read(state -> state.temporaryNodes().isRotationDue(host.clock()))) {

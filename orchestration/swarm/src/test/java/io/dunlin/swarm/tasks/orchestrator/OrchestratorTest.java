@@ -12,10 +12,12 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.Scope;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.cluster.state.TemporaryNodes;
+import io.dunlin.cluster.state.TokenEntry;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Runs the orchestrator round by round on virtual time. The test simulates gossip and the agents of three nodes. */
@@ -288,6 +291,25 @@ class OrchestratorTest {
         converge();
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
         assertThat(orchestrator.lostNodes().current()).isEmpty();
+    }
+
+    @Test
+    void theLeaderRemovesAnExpiredTokenWithItsRunningNodes() {
+        long now = swarm.host.clock().millis();
+        var scope = new Scope(List.of(SteppedSwarm.NETWORK), List.of(), new TreeMap<>());
+        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.VERIFIED_LEVEL));
+        swarm.commit(swarm.leader, new Command.CreateToken(new TokenEntry("id", "ci", "hash", scope, now, now + 60_000)));
+        swarm.commit(swarm.leader, new Command.AddScopedNode(NodeEntry.of("t", "laptop", Role.WORKER, 8, 0), "id"));
+        gossipMembers.add("laptop");
+        swarm.time.advance(Duration.ofSeconds(50));
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t"))).isFalse();
+
+        swarm.time.advance(Duration.ofSeconds(10));
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t"))).isTrue();
+        assertThat(swarm.<Integer>read(ClusterState::removals)).isOne();
+        assertThat(log).containsOnlyOnce("removed token ci (id) and its nodes, because it has expired");
     }
 
     @Test
