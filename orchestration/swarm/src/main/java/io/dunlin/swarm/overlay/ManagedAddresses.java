@@ -289,6 +289,14 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     @Override
+    public void checkScope(List<String> services, Map<String, String> labels) {
+        Optional<String> refusal = view().flatMap(NodeView::scope).flatMap(scope -> scope.refusal(services, labels));
+        if (refusal.isPresent()) {
+            throw new IllegalStateException(refusal.get());
+        }
+    }
+
+    @Override
     public Optional<String> refusal(String network, String name) {
         NetworkEntry entry = open.get(network);
         return entry == null ? Optional.empty() : held.rejection(new AddressRequestQueue.Endpoint(entry.id(), name));
