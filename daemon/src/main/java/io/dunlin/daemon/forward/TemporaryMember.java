@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,14 +90,6 @@ record TemporaryMember(SwarmMembership membership, EmbeddedNode node, String net
         return new InetSocketAddress(member.host(), member.port());
     }
 
-    private static boolean hasNetwork(SwarmMembership membership, String network) {
-        try {
-            return membership.hasNetwork(network);
-        } catch (IllegalStateException e) {
-            throw new BadInput(String.valueOf(e.getMessage()), e);
-        }
-    }
-
     private static String choose(SwarmMembership membership, @Nullable String requested) throws IOException {
         List<String> attachable = membership.attachableNetworks();
         String names = String.join(", ", attachable);
@@ -109,10 +103,14 @@ record TemporaryMember(SwarmMembership membership, EmbeddedNode node, String net
             }
             return attachable.getFirst();
         }
+        Optional<String> refusal = membership.scopeRefusal(requested, List.of(), Map.of());
+        if (refusal.isPresent()) {
+            throw new BadInput(refusal.get());
+        }
         return attachable.stream()
                 .filter(requested::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new BadInput((hasNetwork(membership, requested)
+                .orElseThrow(() -> new BadInput((membership.hasNetwork(requested)
                                 ? "network " + requested + " is not attachable, so only the swarm's tasks can use it: "
                                 : "the swarm has no network \"" + requested + "\": ")
                         + (attachable.isEmpty() ? create : "expected one of " + names)));

@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -284,15 +285,8 @@ public final class SwarmMembership implements Closeable {
     /**
      * Returns whether the network exists in the swarm. Returns false if the network is not known locally and the
      * managers are unreachable.
-     *
-     * @throws IllegalStateException if the network is outside the scope of this node's token, so that waiting for it is
-     *     pointless
      */
     public boolean hasNetwork(String name) {
-        Optional<String> refusal = view().scope().flatMap(scope -> scope.refusal(name));
-        if (refusal.isPresent()) {
-            throw new IllegalStateException(refusal.get());
-        }
         try {
             return view().networks().stream().map(NetworkEntry::name).anyMatch(name::equalsIgnoreCase)
                     || !membership.network(name).id().isEmpty();
@@ -300,6 +294,11 @@ public final class SwarmMembership implements Closeable {
             return false; // The network does not exist, or the managers are unreachable.
             // Unreachable managers are listed in the node's health report.
         }
+    }
+
+    /** Returns why the scope of this node's token does not allow an endpoint, or empty if it does. Waiting does not help. */
+    public Optional<String> scopeRefusal(String network, List<String> services, Map<String, String> labels) {
+        return view().scope().flatMap(scope -> scope.refusal(network).or(() -> scope.refusal(services, labels)));
     }
 
     /** Asks a manager for the names of the networks in which this node may attach endpoints. */
