@@ -115,10 +115,13 @@ public final class AgentNode {
                 file.map(each -> each.plan().node().name()).orElse(wanted.name()));
         NodePlan plan = cluster.find();
         checkAllocatable(options.subnets(), plan);
+        Optional<String> requested = file.flatMap(ConfigFile::network).or(options::network);
+        Optional<String> service = options.service().or(() -> Optional.ofNullable(wanted.service()));
+        EndpointOptions endpointOptions = endpointOptions(file);
+        requested.ifPresent(network -> cluster.checkScope(network, service, endpointOptions.labels()));
 
         OverlayNode node = start(cluster, plan);
-        String networkName =
-                cluster.awaitNetwork(node, file.flatMap(ConfigFile::network).or(options::network));
+        String networkName = cluster.awaitNetwork(node, requested);
         FileReload networks = openNetworks(node, plan, networkName);
         OverlayNetwork network = networks.networks().network(networkName).orElseThrow();
         attachedNetwork = network;
@@ -131,10 +134,8 @@ public final class AgentNode {
         boolean keepsAddress = options.name().isPresent()
                 || file.isPresent()
                 || options.state().isPresent();
-        EndpointOptions endpointOptions = endpointOptions(file);
         var attached = new Attachment(node, network, endpointOptions, swarm.isPresent(), keepsAddress, progress);
         resources.add(attached);
-        Optional<String> service = options.service().or(() -> Optional.ofNullable(wanted.service()));
         setPolicy(network);
         Endpoint endpoint = attached.attach(service.map(wanted::service).orElse(wanted));
         attachment = attached;

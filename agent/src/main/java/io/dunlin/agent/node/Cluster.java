@@ -6,12 +6,16 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.assembly.MemberStatus;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /** What the JVM's node joins: a cluster that has only gossip, or a swarm. The methods are called in this order. */
 sealed interface Cluster permits GossipCluster, SwarmCluster {
     /** Blocks until the cluster is reachable, and returns the node's complete configuration. */
     NodePlan find() throws IOException, InterruptedException;
+
+    /** Throws {@link io.dunlin.daemon.errors.BadInput} if the node's token does not allow the JVM's endpoint. */
+    default void checkScope(String network, Optional<String> service, Map<String, String> labels) {}
 
     /** Starts the node, without any network. */
     OverlayNode start(NodePlan plan) throws IOException;

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -173,6 +174,15 @@ final class SwarmCluster implements Cluster {
 
     private SwarmMembership member() {
         return Objects.requireNonNull(membership, "the swarm has not been found yet");
+    }
+
+    @Override
+    public void checkScope(String network, Optional<String> service, Map<String, String> labels) {
+        Optional<String> refusal =
+                member().scopeRefusal(network, service.stream().toList(), labels);
+        if (refusal.isPresent()) {
+            throw new BadInput(refusal.get());
+        }
     }
 
     @Override
