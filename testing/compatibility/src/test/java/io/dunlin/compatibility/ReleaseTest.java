@@ -36,7 +36,7 @@ class ReleaseTest {
     void keepsASwarmOfEveryFormatVersion() {
         assertThat(StoredSwarm.all())
                 .map(StoredSwarm::toString)
-                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6", "swarm-7");
+                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8");
     }
 
     @ParameterizedTest

@@ -78,7 +78,10 @@ class StoredSwarmTest {
         assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
     }
 
-    /** Brings the swarm to the newest format: by itself if it can run tasks, and otherwise with its first config. */
+    /**
+     * Brings the swarm to format 7, by itself if it can run tasks and otherwise with its first config, and then to the
+     * newest format.
+     */
     private void migrate() throws IOException, InterruptedException {
         // The worker's files hold the manager's address at the time when the swarm was archived.
         ObjectNode reconnect =
@@ -102,6 +105,8 @@ class StoredSwarmTest {
             }
         }
         await(() -> state().isExtended());
+        ask(MANAGER, about("swarm-require-verified"));
+        assertThat(state().level()).isEqualTo(ClusterState.NEWEST_LEVEL);
     }
 
     private ClusterState state() {
@@ -115,7 +120,7 @@ class StoredSwarmTest {
         }
     }
 
-    /** Describes what format version 7 adds to a state. */
+    /** Describes what format versions 7 and 8 add to a state. */
     private static List<String> extensions(ClusterState state) {
         var lines = new ArrayList<String>();
         if (!state.isExtended()) {
@@ -138,6 +143,10 @@ class StoredSwarmTest {
                         + state.description(node.id()).os() + " on "
                         + state.description(node.id()).hostname()));
         lines.add("gossip key " + state.removals()); // Departed temporary nodes count too.
+        state.tokens().all().forEach(token -> lines.add("scoped token " + token.name() + " " + token.hash() + " " + token.scope()));
+        if (state.requiresVerified()) {
+            lines.add("verified identities are required");
+        }
         return lines;
     }
 

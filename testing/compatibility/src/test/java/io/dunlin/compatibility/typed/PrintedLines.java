@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Runs command lines, and lists their exit codes and the fields of their JSON output:
@@ -30,6 +31,10 @@ final class PrintedLines {
     private static final String SWARM_INIT = PROGRAM + "swarm init";
     private static final String HOST = "HOST";
     private static final String DIRECTORY = "DIRECTORY";
+
+    /** The name of the network that the token commands need, which is created in the swarm. */
+    private static final String TOKEN_NETWORK = "for-tokens";
+
     private static final Set<String> COMMANDS = CommandLines.current();
 
     private PrintedLines() {}
@@ -53,7 +58,7 @@ final class PrintedLines {
         for (String line : inOrder(listed)) {
             if (line.startsWith(KIND) && line.contains(PROGRAM)) {
                 String command = line.substring(line.indexOf(PROGRAM) + PROGRAM.length());
-                Path socket = isAboutSwarms(nameOf(command)) ? host.socket() : node.socket();
+                Path socket = isAboutSwarms(nameOf(command)) || command.contains(TOKEN_NETWORK) ? host.socket() : node.socket();
                 Program.Outcome outcome = run(
                         socket, command.replace(HOST, Loopback.address(9)).replace(DIRECTORY, directory.toString()));
                 lines.add(KIND + outcome.exitCode() + " " + PROGRAM + command);
@@ -79,14 +84,14 @@ final class PrintedLines {
     }
 
     /**
-     * Orders the lines so that {@code swarm init} runs first, and the secret and config commands run before the host leaves the
+     * Orders the lines so that {@code swarm init} runs first, and the secret, config and token commands run before the host leaves the
      * swarm. This is needed because releases are read in order of name, not of age.
      */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
                 .sorted(Comparator.comparing((String line) -> !line.contains(SWARM_INIT))
                         .thenComparing(
-                                line -> !line.contains(PROGRAM + "secret ") && !line.contains(PROGRAM + "config ")))
+                                line -> Stream.of(PROGRAM + "secret ", PROGRAM + "config ", PROGRAM + "token ", TOKEN_NETWORK).noneMatch(line::contains)))
                 .toList();
     }
 
@@ -95,6 +100,7 @@ final class PrintedLines {
                 || name.startsWith("node ")
                 || name.startsWith("secret ")
                 || name.startsWith("config ")
+                || name.startsWith("token ")
                 || name.equals("network inspect");
     }
 
