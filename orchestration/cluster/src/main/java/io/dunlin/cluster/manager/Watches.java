@@ -40,7 +40,7 @@ final class Watches {
     private final UpdatePacer pacer;
     private long lastVersion;
 
-    private record Watch(Assignments known, boolean wantsAllocations, CompletableFuture<Assignments> response) {}
+    private record Watch(Assignments known, boolean wantsAllocations, boolean wantsGrants, CompletableFuture<Assignments> response) {}
 
     private record Sent(long version, Assignments assignments) {}
 
@@ -60,7 +60,7 @@ final class Watches {
      * Like {@link #next}, for a node that reports the version of its assignments. The update is a delta if that version
      * is the last one that this manager has sent to the node.
      */
-    CompletableFuture<VersionedUpdate> nextUpdate(ClusterState state, String node, long version) {
+    CompletableFuture<VersionedUpdate> nextUpdate(ClusterState state, String node, long version, boolean wantsGrants) {
         if (!beginPoll(state, node)) {
             return unknown(node);
         }
@@ -69,9 +69,9 @@ final class Watches {
                 .map(Sent::assignments);
         var response = new CompletableFuture<Assignments>();
         if (base.isEmpty()) {
-            response.complete(current(state, node, true));
+            response.complete(current(state, node, true, wantsGrants));
         } else {
-            var watch = new Watch(base.get(), true, response);
+            var watch = new Watch(base.get(), true, wantsGrants, response);
             if (pacer.isRoundPending() || !completeIfChanged(state, node, watch)) {
                 waiting.put(node, watch);
             }
@@ -95,11 +95,11 @@ final class Watches {
         if (!beginPoll(state, node)) {
             return unknown(node);
         }
-        Assignments current = current(state, node, wantsAllocations);
+        Assignments current = current(state, node, wantsAllocations, false);
         if (!Arrays.equals(known, current.digest())) {
             return CompletableFuture.completedFuture(current);
         }
-        var watch = new Watch(current, wantsAllocations, new CompletableFuture<>());
+        var watch = new Watch(current, wantsAllocations, false, new CompletableFuture<>());
         waiting.put(node, watch);
         return watch.response();
     }
@@ -123,11 +123,11 @@ final class Watches {
         return views.computeIfAbsent(node, _ -> Views.of(state, node));
     }
 
-    private Assignments current(ClusterState state, String node, boolean wantsAllocations) {
+    private Assignments current(ClusterState state, String node, boolean wantsAllocations, boolean wantsGrants) {
         NodeView view = view(state, node);
         return assignments
                 .apply(view)
-                .with(wantsAllocations ? cache.of(state, view) : Optional.empty())
+                .with(wantsAllocations ? cache.of(state, view, wantsGrants) : Optional.empty())
                 .with(cache.roster(state));
     }
 
@@ -135,13 +135,13 @@ final class Watches {
         Assignments known = watch.known();
         NodeView view = view(state, node);
         Optional<List<NetworkAllocations>> allocations =
-                watch.wantsAllocations() ? cache.of(state, view) : Optional.empty();
+                watch.wantsAllocations() ? cache.of(state, view, watch.wantsGrants()) : Optional.empty();
         if (view.equals(known.view())
                 && allocations.equals(known.allocations())
                 && allocations.map(_ -> cache.roster(state)).equals(known.roster())) {
             return false;
         }
-        watch.response().complete(current(state, node, watch.wantsAllocations()));
+        watch.response().complete(current(state, node, watch.wantsAllocations(), watch.wantsGrants()));
         return true;
     }
 

@@ -57,7 +57,7 @@ public record NodeEntry(
     }
 
     /** Returns the name of the endpoint through which the node forwards published ports, which is one DNS label. */
-    String ingressEndpoint() {
+    public String ingressEndpoint() {
         String full = ClusterState.INGRESS_PREFIX + name;
         return full.substring(0, Math.min(full.length(), MAX_NAME_LENGTH));
     }

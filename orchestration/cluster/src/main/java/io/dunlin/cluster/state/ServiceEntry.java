@@ -273,7 +273,7 @@ public record ServiceEntry(
         return settings(remaining);
     }
 
-    boolean hasContainers() {
+    public boolean hasContainers() {
         return CONTAINERS.equals(settings.get(KIND));
     }
 
