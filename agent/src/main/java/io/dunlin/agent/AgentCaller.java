@@ -123,6 +123,14 @@ public final class AgentCaller {
         return (Boolean) property("encrypted");
     }
 
+    /**
+     * Returns whether a swarm's managers vouch for the services and labels, so that no other node can forge them. Always
+     * false without a swarm, and in a network that is not encrypted.
+     */
+    public boolean isVerified() {
+        return (Boolean) property("verified");
+    }
+
     private Object property(String name) {
         return Objects.requireNonNull(properties.get(name), name);
     }

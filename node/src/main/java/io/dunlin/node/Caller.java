@@ -23,6 +23,7 @@ public final class Caller {
     private final Map<String, String> labels;
     private final List<IpAddress> addresses;
     private final boolean isEncrypted;
+    private final boolean isVerified;
 
     Caller(
             String endpoint,
@@ -30,7 +31,8 @@ public final class Caller {
             NetworkSpec network,
             List<String> services,
             Map<String, String> labels,
-            List<IpAddress> addresses) {
+            List<IpAddress> addresses,
+            boolean isGranted) {
         this.endpoint = endpoint;
         this.node = node;
         this.network = network.name();
@@ -38,6 +40,7 @@ public final class Caller {
         this.labels = Map.copyOf(labels);
         this.addresses = List.copyOf(addresses);
         this.isEncrypted = network.isEncrypted();
+        this.isVerified = isGranted && isEncrypted;
     }
 
     /** Returns the endpoint's name. Endpoints on different nodes may have the same name. */
@@ -94,6 +97,16 @@ public final class Caller {
         return isEncrypted;
     }
 
+    /**
+     * Returns whether a swarm's managers vouch for this identity, so that no other node can forge it. That requires an
+     * encrypted network, a task or a node with a scoped token, and a key exchange that the endpoint's node has signed,
+     * unless the endpoint is local. The holder of a scoped token chooses the {@linkplain #endpoint name} itself, so
+     * authorize by {@linkplain #isService service} or {@linkplain #labels label}. Always false without a swarm.
+     */
+    public boolean isVerified() {
+        return isVerified;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Caller that
@@ -103,12 +116,13 @@ public final class Caller {
                 && services.equals(that.services)
                 && labels.equals(that.labels)
                 && addresses.equals(that.addresses)
-                && isEncrypted == that.isEncrypted;
+                && isEncrypted == that.isEncrypted
+                && isVerified == that.isVerified;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(endpoint, node, network, services, labels, addresses, isEncrypted);
+        return Objects.hash(endpoint, node, network, services, labels, addresses, isEncrypted, isVerified);
     }
 
     @Override
@@ -118,6 +132,7 @@ public final class Caller {
                 + " in network " + network
                 + (services.isEmpty() ? "" : ", services " + services)
                 + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels))
-                + (isEncrypted ? ", encrypted" : "");
+                + (isEncrypted ? ", encrypted" : "")
+                + (isVerified ? ", verified" : "");
     }
 }

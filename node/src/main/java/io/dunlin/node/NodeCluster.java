@@ -179,7 +179,7 @@ final class NodeCluster {
             return onUpdates;
         }
         CheckedGossip withAllocationCheck = CheckedGossip.start(
-                context.name(), managers, onUpdates, this::reject, context.nanoClock(), context.errors());
+                context.name(), managers, onUpdates, allocations -> context.change(() -> context.identities().setAllocations(context.name(), allocations, managers::allocations)), this::reject, context.nanoClock(), context.errors());
         shutdown.add(ShutdownSequence.Component.ALLOCATION_CHECK, withAllocationCheck::stop);
         return withAllocationCheck::learn;
     }

@@ -103,8 +103,8 @@ final class NodeNetworks {
                 .opened(
                         network.vni(),
                         network.addresses(),
-                        (endpoint, host, services, labels, addresses) ->
-                                new Caller(endpoint, host, spec, services, labels, addresses));
+                        (endpoint, host, services, labels, addresses, isGranted) ->
+                                new Caller(endpoint, host, spec, services, labels, addresses, isGranted));
         node.names().opened(network.vni(), network.plan().gateways());
         node.gateway().opened(network.vni(), network.spec().subnets());
         node.multicast().opened(network);

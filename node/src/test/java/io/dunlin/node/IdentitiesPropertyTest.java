@@ -106,8 +106,8 @@ class IdentitiesPropertyTest {
             identities.opened(
                     VNI,
                     this,
-                    (endpoint, node, names, labels, addresses) ->
-                            new Caller(endpoint, node, network, names, labels, addresses));
+                    (endpoint, node, names, labels, addresses, isGranted) ->
+                            new Caller(endpoint, node, network, names, labels, addresses, isGranted));
         }
 
         @Override

@@ -36,6 +36,7 @@ record CallerLookup(OverlayNetwork network, List<Overlay.Address> ownAddresses)
                         caller.addresses().stream()
                                 .map(IpAddress::toInetAddress)
                                 .toList(),
-                "encrypted", caller.isEncrypted());
+                "encrypted", caller.isEncrypted(),
+                "verified", caller.isVerified());
     }
 }

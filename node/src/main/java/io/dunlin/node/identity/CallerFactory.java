@@ -8,6 +8,7 @@ import java.util.Map;
 /** Creates the {@link Caller}s of one network. Their constructor is not public, because it is not part of the API. */
 @FunctionalInterface
 public interface CallerFactory {
+    /** @param isGranted whether the identity is verified, provided that the network is encrypted */
     Caller create(
-            String endpoint, String node, List<String> services, Map<String, String> labels, List<IpAddress> addresses);
+            String endpoint, String node, List<String> services, Map<String, String> labels, List<IpAddress> addresses, boolean isGranted);
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node.identity;
 
+import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.vxlan.AddressMap;
@@ -7,6 +8,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Maintains a node's {@link IdentityTable}.
@@ -18,14 +20,16 @@ import java.util.Objects;
  *       an endpoint that the table does not know yet.
  * </ol>
  *
- * <p>In a swarm, announcements arrive here after the allocation filter, so a node cannot claim an address or a service
- * that the managers have not given to it. Guarded by the node's lock, except that any thread may call {@link #snapshot}.
+ * <p>In a swarm, announcements arrive here after the allocation filter, and the same {@link Allocations} say who
+ * vouches for each identity. Local endpoints get the identity that other nodes see. Guarded by the node's lock, except that any thread may call {@link #snapshot}.
  */
 public final class Identities implements GossipedPeers.EndpointWatcher {
     private final Map<Vni, NetworkIdentities> networks = new HashMap<>();
 
     /** Written under the node's lock; workers and callers read it without the lock. */
     private volatile IdentityTable table = IdentityTable.EMPTY;
+
+    private Admissions admissions = Admissions.UNCHECKED;
 
     /** Returns the current snapshot. Thread-safe and lock-free. */
     public IdentityTable snapshot() {
@@ -44,6 +48,22 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
             AddressMap.Edit<Identity> edit = table.edit();
             network.removeAll(edit);
             table = new IdentityTable(edit.commit());
+        }
+    }
+
+    /**
+     * Replaces the allocations of a swarm. The allocation filter then passes on the gossiped endpoints that they affect.
+     *
+     * @param filtering the allocations that the filter applies from now on
+     * @param latest returns the newest allocations, without blocking
+     */
+    public void setAllocations(String self, Allocations filtering, Supplier<Allocations> latest) {
+        Allocations before = admissions.filtering();
+        admissions = new Admissions(filtering, latest);
+        if (filtering.requiresVerified() != before.requiresVerified()) {
+            networks.values().forEach(NetworkIdentities::allChanged);
+        } else if (!filtering.agreesOnEndpoints(before, self)) {
+            networks.values().forEach(NetworkIdentities::ownChanged);
         }
     }
 
@@ -79,7 +99,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
             AddressMap.Edit<Identity> edit = table.edit();
             boolean isModified = false;
             for (NetworkIdentities network : networks.values()) {
-                isModified |= network.write(edit, peers);
+                isModified |= network.write(edit, peers, admissions);
             }
             if (isModified) {
                 table = new IdentityTable(edit.commit());

@@ -19,6 +19,8 @@ public final class Identity {
     private final List<String> services;
     private final LabelSet labels;
     private final boolean isIngress;
+    private final boolean isTrusted;
+    private final boolean isNameTrusted;
 
     /** Wrapped in advance, so that a lookup allocates nothing. */
     private final Optional<Caller> caller;
@@ -29,6 +31,8 @@ public final class Identity {
             List<String> services,
             LabelSet labels,
             boolean isIngress,
+            boolean isTrusted,
+            boolean isNameTrusted,
             Optional<Caller> caller) {
         this.endpoint = endpoint;
         this.lowerCaseEndpoint = endpoint.toLowerCase(Locale.ROOT);
@@ -36,12 +40,14 @@ public final class Identity {
         this.services = List.copyOf(services);
         this.labels = labels;
         this.isIngress = isIngress;
+        this.isTrusted = isTrusted;
+        this.isNameTrusted = isNameTrusted;
         this.caller = caller;
     }
 
     /** Returns the identity of a workload. */
-    static Identity of(Caller caller, LabelSet labels) {
-        return new Identity(caller.endpoint(), caller.node(), caller.services(), labels, false, Optional.of(caller));
+    static Identity of(Caller caller, LabelSet labels, boolean isTrusted, boolean isNameTrusted) {
+        return new Identity(caller.endpoint(), caller.node(), caller.services(), labels, false, isTrusted, isNameTrusted, Optional.of(caller));
     }
 
     /**
@@ -50,12 +56,12 @@ public final class Identity {
      * @param services the services' names in lower case
      */
     public static Identity of(String endpoint, String node, List<String> services, Map<String, String> labels) {
-        return new Identity(endpoint, node, services, LabelSet.of(labels), false, Optional.empty());
+        return new Identity(endpoint, node, services, LabelSet.of(labels), false, true, true, Optional.empty());
     }
 
     /** Returns the identity of an ingress endpoint, which has neither services nor labels. */
     public static Identity ofIngress(String endpoint, String node) {
-        return new Identity(endpoint, node, List.of(), LabelSet.EMPTY, true, Optional.empty());
+        return new Identity(endpoint, node, List.of(), LabelSet.EMPTY, true, false, false, Optional.empty());
     }
 
     /** Returns the endpoint's name, as it was given. */
@@ -93,6 +99,16 @@ public final class Identity {
         return isIngress;
     }
 
+    /** Returns whether rules may match the services and labels. A swarm can limit that to verified identities. */
+    public boolean isTrusted() {
+        return isTrusted;
+    }
+
+    /** Returns whether rules may also match the name. They do not if the holder of a scoped token has chosen it. */
+    public boolean isNameTrusted() {
+        return isNameTrusted;
+    }
+
     /** Returns the endpoint as the API presents it, or empty for an ingress endpoint. */
     public Optional<Caller> caller() {
         return caller;
@@ -103,6 +119,8 @@ public final class Identity {
         return endpoint.equals(other.endpoint)
                 && node.equals(other.node)
                 && isIngress == other.isIngress
+                && isTrusted == other.isTrusted
+                && isNameTrusted == other.isNameTrusted
                 && caller.equals(other.caller);
     }
 

@@ -1,9 +1,11 @@
 package io.dunlin.node.identity;
 
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.Caller;
+import io.dunlin.node.managers.Admission;
+import io.dunlin.node.managers.Admission.Authority;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
-import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -60,6 +62,14 @@ final class NetworkIdentities {
         changed.add(address);
     }
 
+    void ownChanged() {
+        changed.addAll(own.keySet());
+    }
+
+    void allChanged() {
+        changed.addAll(published.keySet());
+    }
+
     void setLabels(String service, Map<String, String> labels) {
         String name = service.toLowerCase(Locale.ROOT);
         if (!labels.equals(labelsByService.getOrDefault(name, LabelSet.EMPTY).map())) {
@@ -73,7 +83,7 @@ final class NetworkIdentities {
     }
 
     /** Writes the identities that have changed since the previous call, and returns whether there were any. */
-    boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers) {
+    boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers, Admissions admissions) {
         if (!relabeled.isEmpty()) {
             published.forEach((address, identity) -> {
                 if (!Collections.disjoint(relabeled, identity.services())) {
@@ -85,7 +95,8 @@ final class NetworkIdentities {
         boolean isModified = false;
         for (IpAddress address : changed) {
             Claim claim = claimant(address, peers);
-            isModified |= replace(table, address, claim == null ? null : identityOf(claim));
+            Identity identity = claim == null ? null : identityOf(claim, own.containsKey(address), admissions);
+            isModified |= replace(table, address, identity);
         }
         changed = new HashSet<>();
         return isModified;
@@ -119,12 +130,12 @@ final class NetworkIdentities {
      * Returns the identity of an endpoint, reusing the published instance if nothing has changed. Returns null if
      * another node announced an invalid name, which must not reach logs and applications.
      */
-    private @Nullable Identity identityOf(Claim claim) {
+    private @Nullable Identity identityOf(Claim claim, boolean isOwn, Admissions admissions) {
         String name = RowKey.name(claim.key());
         if (!LegalName.isLegal(name) || !claim.owner().isEmpty() && !LegalName.isLegal(claim.owner())) {
             return null;
         }
-        Identity current = claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(name, claim);
+        Identity current = claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(claim, isOwn, admissions);
         for (IpAddress address : claim.endpoint().addresses()) {
             Identity existing = published.get(address);
             if (existing != null && existing.isEquivalentTo(current)) {
@@ -134,19 +145,22 @@ final class NetworkIdentities {
         return current;
     }
 
-    private Identity workload(String name, Claim claim) {
-        EndpointRecord endpoint = claim.endpoint();
-        List<String> services = endpoint.services().stream()
+    private Identity workload(Claim claim, boolean isOwn, Admissions admissions) {
+        Admission admitted = isOwn ? admissions.ofOwn(claim) : admissions.ofGossiped(claim);
+        List<String> services = admitted.services().stream()
                 .map(service -> service.toLowerCase(Locale.ROOT))
                 .distinct()
                 .toList();
         List<IpAddress> assignable =
-                endpoint.addresses().stream().filter(addresses::admits).toList();
+                claim.endpoint().addresses().stream().filter(addresses::admits).toList();
         // The labels of a service override the endpoint's own, and those of an earlier service those of a later one.
-        LabelSet labels = LabelSet.of(endpoint.labels());
+        LabelSet labels = LabelSet.of(admitted.labels());
         for (String service : services.reversed()) {
             labels = labels.overriddenBy(labelsByService.getOrDefault(service, LabelSet.EMPTY));
         }
-        return Identity.of(callers.create(name, claim.owner(), services, labels.map(), assignable), labels);
+        boolean isGranted = admitted.authority() != Authority.NODE && (isOwn || admitted.isSigned());
+        Caller caller = callers.create(admitted.name(), claim.owner(), services, labels.map(), assignable, isGranted);
+        boolean isTrusted = caller.isVerified() || !admissions.filtering().requiresVerified();
+        return Identity.of(caller, labels, isTrusted, isTrusted && admitted.authority() != Authority.TOKEN);
     }
 }

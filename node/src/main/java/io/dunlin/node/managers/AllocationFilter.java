@@ -5,9 +5,9 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.records.ServiceRole;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Filters out endpoint and service announcements (gossip table rows) that contradict the managers' allocations
- * (docs/adr/0039).
+ * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted (docs/adr/0064).
  * <ol>
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks the rows whose allocations have changed, and adds or removes those whose result differs.
@@ -61,20 +62,17 @@ final class AllocationFilter {
     /**
      * The result of checking a gossip table row against the managers' allocations.
      *
-     * @param admitted the row to pass to the node, with any unauthorized service memberships removed, or null if the
+     * @param admitted the row to pass to the node, with only its granted name, services and labels, or null if the
      *     whole row is rejected
      * @param rejection the reason why all or part of the row is rejected, or an empty string
      * @param service the service that the row defines, or null if it defines none
-     * @param isGranted whether the row stays admitted for as long as its node {@linkplain Allocations#retainsGrants
-     *     retains its grants}
+     * @param identity the endpoint's identity, or null if the row has none. It is part of the verdict so that the node
+     *     gets the row again when only its authority changes
      */
     private record Verdict(
-            @Nullable Row admitted,
-            String rejection,
-            @Nullable ServiceName service,
-            boolean isGranted) {
+            @Nullable Row admitted, String rejection, @Nullable ServiceName service, @Nullable Admission identity) {
         Verdict(@Nullable Row admitted, String rejection) {
-            this(admitted, rejection, null, false);
+            this(admitted, rejection, null, null);
         }
     }
 
@@ -99,8 +97,9 @@ final class AllocationFilter {
             switch (update) {
                 case Update.Changed(RowChange change) when !isChecked(change.row()) -> passed.add(update);
                 case Update.Changed(RowChange.Removed(Row row, Cause cause)) -> {
-                    remove(RowId.of(row), cause);
-                    passed.add(update);
+                    Entry before = remove(RowId.of(row), cause);
+                    Row admitted = before == null ? null : before.verdict().admitted();
+                    passed.add(admitted == null ? update : new Update.Changed(new RowChange.Removed(admitted, cause)));
                 }
                 case Update.Changed(RowChange change) ->
                     put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
@@ -152,7 +151,7 @@ final class AllocationFilter {
             } else if (!latest.agreesOnEndpoints(allocations, source.owner())) {
                 boolean retainsGrants = latest.retainsGrants(allocations, source.owner());
                 for (Entry entry : entries.values()) {
-                    if (!retainsGrants || !entry.verdict().isGranted()) {
+                    if (!retainsGrants || entry.verdict().admitted() == null) {
                         affected.add(entry);
                     }
                 }
@@ -203,17 +202,19 @@ final class AllocationFilter {
             unreported.putIfAbsent(id, nowNanos);
         }
         Row admitted = verdict.admitted();
+        Row replaced = before == null ? null : before.verdict().admitted();
+        if (replaced != null && (admitted == null || !admitted.key().equals(replaced.key()))) {
+            changes.add(new Update.Changed(new RowChange.Removed(replaced, Cause.REMOVED)));
+        }
         if (admitted != null) {
             changes.add(new Update.Changed(new RowChange.Added(admitted)));
             if (entry.isHeld()) {
                 changes.add(new Update.Changed(new RowChange.Removed(admitted, Cause.OWNER_FAILED)));
             }
-        } else if (before != null && before.verdict().admitted() != null) {
-            changes.add(new Update.Changed(new RowChange.Removed(before.row(), Cause.REMOVED)));
         }
     }
 
-    private void remove(RowId id, Cause cause) {
+    private @Nullable Entry remove(RowId id, Cause cause) {
         unreported.remove(id);
         Map<String, Entry> entries = rowsOf(id);
         Entry before = entries.remove(id.key());
@@ -222,6 +223,7 @@ final class AllocationFilter {
         } else if (entries.isEmpty()) {
             rows.remove(id.source());
         }
+        return before;
     }
 
     /**
@@ -238,44 +240,55 @@ final class AllocationFilter {
     private Verdict check(Row row, ServiceRecord service) {
         var name = new ServiceName(service.vni(), service.spec().name());
         return allocations.mayDefine(row.owner(), service.vni(), service.spec())
-                ? new Verdict(row, "", name, false)
+                ? new Verdict(row, "", name, null)
                 : new Verdict(
                         null,
                         "its service \"" + row.key() + "\" conflicts with the managers' allocations",
                         name,
-                        false);
+                        null);
     }
 
     private Verdict check(Row row, EndpointRecord endpoint) {
-        for (IpAddress address : endpoint.addresses()) {
-            if (!allocations.mayUse(row.owner(), endpoint.vni(), address)) {
-                return new Verdict(
-                        null,
-                        "its endpoint \"" + row.key() + "\" claims " + address
-                                + ", which the managers have not allocated to that node");
-            }
+        if (!RowKey.isOf(endpoint.vni(), row.key())) {
+            return new Verdict(row, ""); // The node rejects and counts it.
         }
-        List<String> claimed = endpoint.services();
-        List<String> allowed = claimed.stream()
-                .filter(service -> allocations.mayServe(row.owner(), endpoint.vni(), service))
-                .toList();
-        if (allowed.size() == claimed.size()) {
-            boolean isGranted = claimed.stream()
-                    .allMatch(service -> allocations.grantsService(row.owner(), endpoint.vni(), service));
-            return new Verdict(row, "", null, isGranted);
+        var announced = Admission.announced(RowKey.name(row.key()), endpoint.services(), endpoint.labels());
+        Admission granted = allocations
+                .admit(row.owner(), endpoint.vni(), endpoint.addresses(), announced)
+                .orElse(null);
+        if (granted == null) {
+            return new Verdict(
+                    null,
+                    "its endpoint \"" + row.key() + "\" claims " + endpoint.addresses()
+                            + ", which the managers have not allocated to such an endpoint of that node");
         }
-        // The address is allocated to the announcing node, so keep the endpoint reachable. Remove only its unauthorized
-        // service memberships.
+        String refused = refusedPart(announced, granted);
+        if (refused.isEmpty()) {
+            return new Verdict(row, "", null, granted);
+        }
+        // The addresses are allocated to the announcing node, so the endpoint stays reachable.
+        var reduced = new Row(
+                row.table(),
+                RowKey.of(endpoint.vni(), granted.name()),
+                backendOf(granted.services(), endpoint).withLabels(granted.labels()).encode(),
+                row.owner(),
+                row.generation(),
+                row.version());
         return new Verdict(
-                new Row(
-                        row.table(),
-                        row.key(),
-                        backendOf(allowed, endpoint).encode(),
-                        row.owner(),
-                        row.generation(),
-                        row.version()),
-                "its endpoint \"" + row.key() + "\" claims to be a backend of " + claimed
-                        + ", but the managers have not assigned such a task to that node");
+                reduced,
+                "its endpoint \"" + row.key() + "\" claims " + refused + ", which the managers have not granted to it",
+                null,
+                granted);
+    }
+
+    private static String refusedPart(Admission announced, Admission granted) {
+        if (!announced.services().equals(granted.services())) {
+            return "to be a backend of " + announced.services();
+        }
+        if (!announced.labels().equals(granted.labels())) {
+            return "the labels " + new TreeMap<>(announced.labels());
+        }
+        return announced.name().equals(granted.name()) ? "" : "its name";
     }
 
     private static EndpointRecord backendOf(List<String> services, EndpointRecord endpoint) {

@@ -3,24 +3,46 @@ package io.dunlin.node.managers;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * An immutable snapshot of the addresses and services that the swarm managers allow each node to announce. If this node
- * has not received the allocations for a network, all announcements in that network are allowed.
+ * An immutable snapshot of the addresses, identities and services that the swarm managers allow each node to announce. If
+ * this node has not received the allocations for a network, all announcements in that network are allowed, unverified.
  */
 public interface Allocations {
-    /** Returns whether the address is allocated to an endpoint of the given node. */
-    boolean mayUse(String node, Vni network, IpAddress address);
+    /** The allocations of a node without managers. */
+    Allocations UNCHECKED = new Allocations() {
+        @Override
+        public Optional<Admission> admit(String node, Vni network, List<IpAddress> addresses, Admission announced) {
+            return Optional.of(announced);
+        }
 
-    /** Returns whether the given node's endpoints may be backends of the service. */
-    boolean mayServe(String node, Vni network, String service);
+        @Override
+        public boolean mayDefine(String node, Vni network, ServiceSpec service) {
+            return true;
+        }
+    };
+
+    /**
+     * Returns the part of an announced identity that an endpoint may have. An endpoint whose name is refused gets one that
+     * is derived from its address. Admitting the result again does not change it.
+     *
+     * @return empty if the addresses are not allocated to such an endpoint of the node
+     */
+    Optional<Admission> admit(String node, Vni network, List<IpAddress> addresses, Admission announced);
 
     /** Returns whether the given node may announce this definition of a service. */
     boolean mayDefine(String node, Vni network, ServiceSpec service);
 
+    /** Returns whether rules that name a service, an endpoint or a label match only verified identities. */
+    default boolean requiresVerified() {
+        return false;
+    }
+
     /**
-     * Returns true only if {@link #mayUse} and {@link #mayServe} give the same answers for a node as they do in an earlier
-     * snapshot, so that its endpoints need not be checked again.
+     * Returns true only if {@link #admit} gives the same answers for a node as it does in an earlier snapshot, so that its
+     * endpoints need not be checked again.
      */
     default boolean agreesOnEndpoints(Allocations earlier, String node) {
         return false;
@@ -31,18 +53,7 @@ public interface Allocations {
         return false;
     }
 
-    /**
-     * Returns true only if {@link #mayServe} is true for a reason that new services and allocations cannot revoke. That
-     * is not so for a service that the managers do not know yet.
-     */
-    default boolean grantsService(String node, Vni network, String service) {
-        return false;
-    }
-
-    /**
-     * Returns true only if a node still has every address and every {@linkplain #grantsService granted service} that it
-     * has in an earlier snapshot.
-     */
+    /** Returns true only if {@link #admit} gives the same answers for the endpoints that an earlier snapshot admitted. */
     default boolean retainsGrants(Allocations earlier, String node) {
         return false;
     }

@@ -24,6 +24,7 @@ public final class CheckedGossip {
 
     private final Managers managers;
     private final Consumer<List<Update>> node;
+    private final Consumer<Allocations> onAllocations;
     private final BiConsumer<String, String> onRejected;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
@@ -37,15 +38,19 @@ public final class CheckedGossip {
             String self,
             Managers managers,
             Consumer<List<Update>> node,
+            Consumer<Allocations> onAllocations,
             BiConsumer<String, String> onRejected,
             LongSupplier nanoClock,
             ErrorLog errors) {
         this.managers = managers;
         this.node = node;
+        this.onAllocations = onAllocations;
         this.onRejected = onRejected;
         this.nanoClock = nanoClock;
         this.errors = errors;
-        this.filter = new AllocationFilter(self, managers.allocations());
+        Allocations stored = managers.allocations();
+        this.filter = new AllocationFilter(self, stored);
+        onAllocations.accept(stored);
         this.unwatch = managers.watchAllocations(() -> {
             isUpdated.set(true);
             wakeups.release();
@@ -61,16 +66,18 @@ public final class CheckedGossip {
      *
      * @param self the node's name
      * @param node receives the accepted gossip updates
+     * @param onAllocations receives the allocations before the updates that they have admitted
      * @param onRejected receives the announcing node and the reason for each rejected announcement
      */
     public static CheckedGossip start(
             String self,
             Managers managers,
             Consumer<List<Update>> node,
+            Consumer<Allocations> onAllocations,
             BiConsumer<String, String> onRejected,
             LongSupplier nanoClock,
             ErrorLog errors) {
-        var checked = new CheckedGossip(self, managers, node, onRejected, nanoClock, errors);
+        var checked = new CheckedGossip(self, managers, node, onAllocations, onRejected, nanoClock, errors);
         checked.thread.start();
         return checked;
     }
@@ -114,7 +121,9 @@ public final class CheckedGossip {
     private synchronized void recheck() {
         try {
             if (isUpdated.getAndSet(false)) {
-                deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
+                Allocations latest = managers.allocations();
+                onAllocations.accept(latest);
+                deliver(filter.update(latest, nanoClock.getAsLong()));
             }
             filter.report(nanoClock.getAsLong(), onRejected);
             // keep the thread alive, because otherwise later allocation changes would never be applied

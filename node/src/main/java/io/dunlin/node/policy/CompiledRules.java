@@ -67,8 +67,11 @@ final class CompiledRules {
         if (source.isIngress()) {
             return find(outside, target);
         }
+        if (!source.isTrusted()) {
+            return subnets.find(high, low, target);
+        }
         AccessRule rule = findAny(services, source.services(), target);
-        if (rule == null) {
+        if (rule == null && source.isNameTrusted()) {
             rule = find(endpoints.get(source.lowerCaseEndpoint()), target);
         }
         if (rule == null && !labels.isEmpty()) {

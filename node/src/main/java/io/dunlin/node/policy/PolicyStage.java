@@ -352,7 +352,7 @@ public final class PolicyStage {
             return "an outside client of node " + peer.node();
         }
         String services = peer.services().isEmpty() ? "" : " (service " + String.join(", ", peer.services()) + ")";
-        return "endpoint " + peer.endpoint() + services;
+        return (peer.isTrusted() ? "endpoint " : "unverified endpoint ") + peer.endpoint() + services;
     }
 
     private String describeTarget() {

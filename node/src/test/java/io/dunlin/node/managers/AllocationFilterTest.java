@@ -22,6 +22,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,18 +46,17 @@ class AllocationFilterTest {
 
     private record Allocated(Map<IpAddress, String> owners, Set<String> served) implements Allocations {
         @Override
-        public boolean mayUse(String node, Vni network, IpAddress address) {
-            return node.equals(owners.get(address));
-        }
-
-        @Override
-        public boolean mayServe(String node, Vni network, String service) {
-            return served.contains(service);
+        public Optional<Admission> admit(String node, Vni network, List<IpAddress> addresses, Admission announced) {
+            List<String> services =
+                    announced.services().stream().filter(served::contains).toList();
+            String name = served.contains("no name") ? "unnamed" : announced.name();
+            return Optional.of(Admission.announced(name, services, announced.labels()))
+                    .filter(_ -> addresses.stream().map(owners::get).allMatch(node::equals));
         }
 
         @Override
         public boolean retainsGrants(Allocations earlier, String node) {
-            return earlier instanceof Allocated that && owners.equals(that.owners);
+            return equals(earlier);
         }
 
         @Override
@@ -201,14 +201,19 @@ class AllocationFilterTest {
     }
 
     @Test
-    void aServiceThatWasOnlyToleratedIsCheckedAgainEvenIfTheNodeHasLostNothing() {
-        allocateTo("a", "shop");
-        var endpoint = new EndpointRecord(VNI, 0, List.of(ADDRESS), ServiceRole.of("shop", 1), List.of(), "");
-        hear(new RowChange.Added(row("a", 1, endpoint)));
-        assertThat(known().getFirst().endpoint().services()).containsExactly("shop");
-
+    void aRenamedEndpointIsKnownOnceAndLeavesWithItsRow() {
         allocateTo("a");
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        allocateTo("a", "no name");
+        assertThat(known()).extracting(Claim::key).containsExactly("7/unnamed");
+        allocateTo("a");
+        assertThat(known()).extracting(Claim::key).containsExactly("7/web");
 
-        assertThat(known().getFirst().endpoint().services()).isEmpty();
+        allocateTo("a", "no name");
+        hear(new RowChange.Removed(claim("a", ADDRESS), Cause.OWNER_FAILED));
+        assertThat(known()).extracting(Claim::isRetained).containsExactly(true);
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Removed(claim("a", ADDRESS), Cause.REMOVED));
+        assertThat(known()).isEmpty();
     }
 }

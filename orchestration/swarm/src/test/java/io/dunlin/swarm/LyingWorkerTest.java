@@ -141,7 +141,7 @@ class LyingWorkerTest {
         var real = new SwarmManagers(membership, host);
         Managers lying = proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {
             case "addresses" -> selfServing((AddressAuthority) method.invoke(real, arguments));
-            case "allocations" -> proxy(Allocations.class, (_, _, _) -> false); // so it sees no conflict itself
+            case "allocations" -> Allocations.UNCHECKED; // so it sees no conflict itself
             default -> method.invoke(real, arguments);
         });
         return keep(

@@ -1,13 +1,13 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.manager.NetworkAllocations.Entry;
+import io.dunlin.cluster.manager.NetworkAllocations.TaskService;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
-import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.Scope;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ final class AllocationCache {
     /** The minimum state format level at which managers publish address allocations to the nodes. */
     static final int LEVEL = 6;
 
-    private final Map<String, Cached> byNetwork = new HashMap<>();
+    private final Map<Key, Cached> byNetwork = new HashMap<>();
 
     private @Nullable ClusterState seen;
     private long seenChanges;
@@ -44,17 +44,22 @@ final class AllocationCache {
     private boolean isPublished;
     private Roster roster = Roster.EMPTY;
 
-    /**
-     * The names of the services that have tasks, keyed by network ID and then node ID. Computed lazily after each state
-     * change.
-     */
-    private @Nullable Map<String, Map<String, Set<String>>> tasks;
+    /** The tasks as of {@link #tasksEpoch}. They are updated when they are first needed after a state change. */
+    private TaskGrants tasks = TaskGrants.NONE;
+
+    private long tasksEpoch;
+
+    private record Key(String network, boolean hasGrants) {}
 
     /**
      * The inputs from which a network's allocations are computed. Comparing the inputs is much cheaper than rehashing
      * the shards.
      */
-    private record Source(List<ClusterState.Attached> endpoints, Map<String, Set<String>> servicesByNode) {}
+    private record Source(
+            List<ClusterState.Attached> endpoints,
+            Map<String, List<TaskGrants.Candidate>> tasksByNode,
+            List<TaskService> taskServices,
+            Roster roster) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
@@ -62,12 +67,14 @@ final class AllocationCache {
      * Returns the address allocations for each network that is visible to a node. Returns empty if any manager runs a
      * version that does not publish allocations. Otherwise, a node polling that manager would miss allocation updates
      * and reject valid endpoints.
+     *
+     * @param wantsGrants whether the node has asked for {@link Grants}, which version 0.3.0 cannot decode
      */
-    Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view) {
+    Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view, boolean wantsGrants) {
         advanceTo(state);
         return isPublished
                 ? Optional.of(view.networks().stream()
-                        .map(network -> of(state, network))
+                        .map(network -> of(state, network, wantsGrants))
                         .toList())
                 : Optional.empty();
     }
@@ -87,63 +94,70 @@ final class AllocationCache {
         seen = state;
         seenChanges = state.changes();
         epoch++;
-        tasks = null;
         roster = roster.update(state.nodes());
         isPublished = state.nodes().stream().allMatch(node -> node.role() != Role.MANAGER || node.level() >= LEVEL);
-        byNetwork
-                .keySet()
-                .retainAll(state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet()));
+        Set<String> networks = state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet());
+        byNetwork.keySet().removeIf(key -> !networks.contains(key.network()));
     }
 
-    private NetworkAllocations of(ClusterState state, NetworkEntry network) {
-        Cached cached = byNetwork.get(network.id());
+    private NetworkAllocations of(ClusterState state, NetworkEntry network, boolean hasGrants) {
+        var key = new Key(network.id(), hasGrants);
+        Cached cached = byNetwork.get(key);
         if (cached != null && cached.epoch() == epoch) {
             return cached.allocations();
         }
+        if (tasksEpoch != epoch) {
+            tasks = tasks.update(state);
+            tasksEpoch = epoch;
+        }
         var source = new Source(
                 state.attached(network.id()),
-                network.isAttachable() ? Map.of() : tasks(state).getOrDefault(network.id(), Map.of()));
+                hasGrants || !network.isAttachable() ? tasks.in(network.id()) : Map.of(),
+                hasGrants && network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of(),
+                hasGrants ? roster : Roster.EMPTY);
         NetworkAllocations allocations = cached != null && cached.source().equals(source)
                 ? cached.allocations()
-                : NetworkAllocations.of(network.id(), entries(state, source));
-        byNetwork.put(network.id(), new Cached(epoch, source, allocations));
+                : NetworkAllocations.of(network.id(), entries(state, source, hasGrants), source.taskServices());
+        byNetwork.put(key, new Cached(epoch, source, allocations));
         return allocations;
     }
 
-    private static Collection<Entry> entries(ClusterState state, Source source) {
-        var addresses = new TreeMap<String, List<Address>>();
+    private static Collection<Entry> entries(ClusterState state, Source source, boolean hasGrants) {
+        var byNode = new TreeMap<String, List<ClusterState.Attached>>();
         for (ClusterState.Attached endpoint : source.endpoints()) {
-            addresses.computeIfAbsent(endpoint.node(), _ -> new ArrayList<>()).addAll(endpoint.addresses());
+            byNode.computeIfAbsent(endpoint.node(), _ -> new ArrayList<>()).add(endpoint);
         }
         var entries = new ArrayList<Entry>();
-        addresses.forEach((node, all) -> state.node(node)
-                .map(NodeEntry::name)
-                .ifPresent(name -> entries.add(
-                        new Entry(name, all, List.copyOf(source.servicesByNode().getOrDefault(node, Set.of()))))));
+        byNode.forEach((id, endpoints) -> state.node(id).ifPresent(node -> {
+            List<TaskGrants.Candidate> tasks = source.tasksByNode().getOrDefault(id, List.of());
+            List<String> services = tasks.stream()
+                    .filter(_ -> !hasGrants)
+                    .map(TaskGrants.Candidate::service)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            Optional<Grants> grants =
+                    hasGrants ? Optional.of(grants(state, node, endpoints, tasks, source.roster())) : Optional.empty();
+            entries.add(new Entry(node.name(), addresses(endpoints.stream()), services, grants));
+        }));
         return entries;
     }
 
-    /**
-     * Returns the names of the services that have tasks, keyed by network ID and then node ID. Tasks that are shutting
-     * down are included, because their connections are still draining.
-     */
-    private Map<String, Map<String, Set<String>>> tasks(ClusterState state) {
-        if (tasks == null) {
-            Map<String, ServiceEntry> services =
-                    state.services().stream().collect(Collectors.toMap(ServiceEntry::id, service -> service));
-            var all = new HashMap<String, Map<String, Set<String>>>();
-            for (TaskEntry task : state.tasks()) {
-                ServiceEntry service = services.get(task.service());
-                if (service != null) {
-                    for (String network : state.networksOf(task)) {
-                        all.computeIfAbsent(network, _ -> new HashMap<>())
-                                .computeIfAbsent(task.node(), _ -> new TreeSet<>())
-                                .add(service.name());
-                    }
-                }
-            }
-            tasks = all;
-        }
-        return tasks;
+    private static Grants grants(
+            ClusterState state,
+            NodeEntry node,
+            List<ClusterState.Attached> endpoints,
+            List<TaskGrants.Candidate> tasks,
+            Roster roster) {
+        Optional<Scope> scope = state.scope(node.id());
+        // An ingress endpoint matches the rule "outside", which no scope grants.
+        List<Address> ingress = addresses(endpoints.stream()
+                .filter(each -> scope.isEmpty() && each.endpoint().equals(node.ingressEndpoint())));
+        boolean signs = roster.find(node.name()).filter(Roster.Entry::signs).isPresent();
+        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, signs);
+    }
+
+    private static List<Address> addresses(Stream<ClusterState.Attached> endpoints) {
+        return endpoints.flatMap(each -> each.addresses().stream()).toList();
     }
 }

@@ -141,13 +141,13 @@ public final class Assignments {
     }
 
     /**
-     * Returns whether a service has been given other access rules since earlier assignments. A node that restarted from
-     * them could admit clients that have been denied since.
+     * Returns whether a service has been given other access rules since earlier assignments, or the swarm has come to
+     * require verified identities. A node that restarted from them could admit clients that have been denied since.
      */
     boolean hasNewRulesSince(Assignments earlier) {
         Map<String, ServiceEntry> before = new HashMap<>();
         earlier.view.services().forEach(service -> before.put(service.id(), service));
-        return view.services().stream()
+        return view.requiresVerified() && !earlier.view.requiresVerified() || view.services().stream()
                 .filter(ServiceEntry::hasRules)
                 .anyMatch(service -> !service.hasRulesOf(before.getOrDefault(service.id(), service)));
     }

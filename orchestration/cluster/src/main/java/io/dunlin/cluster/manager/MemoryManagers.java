@@ -132,14 +132,14 @@ public final class MemoryManagers {
 
     private boolean hasStaleAllocations(MemoryClusterMember member) {
         return member.assignments()
-                .filter(assignments -> !assignments.allocations().equals(allocations.of(state, assignments.view())))
+                .filter(assignments -> !assignments.allocations().equals(allocations.of(state, assignments.view(), true)))
                 .isPresent();
     }
 
     /** Sends a node its current assignments, unless it is partitioned. */
     synchronized void publish(MemoryClusterMember member) {
         NodeView view = Views.of(state, member.node());
-        member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
+        member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view, true)));
     }
 
     synchronized <T> T read(Function<ClusterState, T> query) {

@@ -10,15 +10,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The addresses and services that the managers have allocated to each node in one network. Nodes validate gossip
- * announcements against these allocations (docs/adr/0039).
+ * announcements against these allocations (docs/adr/0039). Nodes that ask for them also get the {@link Grants}.
  *
  * <p>The entries are split into content-addressed shards: about √n for n nodes with one address each, and up to
  * twice the square root of all addresses if the nodes have many. A node sends the digests of the shards
  * that it already has, and receives only the missing shards.
+ * <pre>
+ * shard: 0, digest (16) │ or: 1, list of entries │ or: 2, list of entries with grants, list of task services
+ * </pre>
  *
  * @param network the network's ID
  */
@@ -32,9 +36,11 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      *
      * @param node the node's name, as used in gossip
      * @param addresses the addresses of all of the node's endpoints
-     * @param services the names of the services that have a task on the node; empty in an attachable network
+     * @param services the names of the services that have a task on the node; empty in an attachable network, and if there
+     *     are grants
+     * @param grants the node's identities; empty if the manager or the receiving node runs version 0.3.0
      */
-    public record Entry(String node, List<Address> addresses, List<String> services) {
+    public record Entry(String node, List<Address> addresses, List<String> services, Optional<Grants> grants) {
         public Entry {
             addresses = List.copyOf(addresses);
             services = List.copyOf(services);
@@ -42,11 +48,29 @@ public record NetworkAllocations(String network, List<Shard> shards) {
 
         private static void write(ByteWriter out, Entry entry) {
             out.string(entry.node).list(entry.addresses, ByteWriter::address).list(entry.services, ByteWriter::string);
+            entry.grants.ifPresent(grants -> grants.write(out));
         }
 
-        private static Entry read(ByteReader in) {
-            return new Entry(in.string(), in.list(ByteReader::address), in.list(ByteReader::string));
+        private static Entry read(ByteReader in, boolean hasGrants) {
+            return new Entry(
+                    in.string(),
+                    in.list(ByteReader::address),
+                    in.list(ByteReader::string),
+                    hasGrants ? Optional.of(Grants.read(in)) : Optional.empty());
         }
+    }
+
+    /**
+     * A service that runs tasks in an attachable network. A node's view does not tell it from a service whose backends are
+     * attached manually.
+     */
+    public record TaskService(String name, boolean isGlobal) {}
+
+    /** How a shard is encoded. Version 0.3.0 reads the first two as a boolean. */
+    private enum Form {
+        DIGEST,
+        ADDRESSES,
+        GRANTS
     }
 
     /** The first 128 bits of a shard's SHA-256 hash. */
@@ -65,17 +89,39 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      */
     public static final class Shard {
         private final List<Entry> entries;
+        private final List<TaskService> taskServices;
+        private final Form form;
         private final Digest digest;
 
-        private Shard(List<Entry> entries) {
+        private Shard(List<Entry> entries, List<TaskService> taskServices) {
             this.entries = List.copyOf(entries);
+            this.taskServices = List.copyOf(taskServices);
+            boolean hasGrants = !taskServices.isEmpty()
+                    || entries.stream().anyMatch(entry -> entry.grants().isPresent());
+            this.form = hasGrants ? Form.GRANTS : Form.ADDRESSES;
             try {
-                byte[] content = new ByteWriter().list(entries, Entry::write).toBytes();
+                // The digest of a shard without grants must be the one that version 0.3.0 computes.
+                var out = new ByteWriter();
+                writeContent(hasGrants ? out.constant(form) : out);
+                byte[] content = out.toBytes();
                 this.digest = Digest.read(
                         new ByteReader(MessageDigest.getInstance("SHA-256").digest(content)));
             } catch (NoSuchAlgorithmException e) {
                 throw new IllegalStateException("the JDK does not provide SHA-256", e);
             }
+        }
+
+        private void writeContent(ByteWriter out) {
+            out.list(entries, Entry::write);
+            if (form == Form.GRANTS) {
+                out.list(taskServices, (each, service) -> each.string(service.name()).bool(service.isGlobal()));
+            }
+        }
+
+        private static Shard readContent(ByteReader in, boolean hasGrants) {
+            return new Shard(
+                    in.list(each -> Entry.read(each, hasGrants)),
+                    hasGrants ? in.list(each -> new TaskService(each.string(), each.bool())) : List.of());
         }
 
         Digest digest() {
@@ -97,7 +143,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * Splits per-node allocations into shards. The split is deterministic, so every manager produces the same shards
      * from the same input.
      */
-    static NetworkAllocations of(String network, Collection<Entry> entries) {
+    static NetworkAllocations of(String network, Collection<Entry> entries, List<TaskService> taskServices) {
         int addresses =
                 entries.stream().mapToInt(entry -> entry.addresses().size()).sum();
         int wanted = Math.min(entries.size(), 2 * (int) Math.sqrt(addresses) - (int) Math.sqrt(entries.size()));
@@ -109,7 +155,17 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         for (Entry entry : entries) {
             parts.get(Math.floorMod(entry.node().hashCode(), count)).add(entry);
         }
-        return new NetworkAllocations(network, parts.stream().map(Shard::new).toList());
+        var shards = new ArrayList<Shard>();
+        parts.forEach(part -> shards.add(new Shard(part, List.of())));
+        if (!taskServices.isEmpty()) {
+            shards.add(new Shard(List.of(), taskServices));
+        }
+        return new NetworkAllocations(network, shards);
+    }
+
+    /** Returns the services that run tasks, if the network is attachable and the allocations have grants. */
+    public List<TaskService> taskServices() {
+        return shards.stream().flatMap(shard -> shard.taskServices.stream()).toList();
     }
 
     /** Returns the allocations of each node that has an address in the network. */
@@ -124,9 +180,9 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     void write(ByteWriter out, Set<Digest> known) {
         out.string(network).list(shards, (each, shard) -> {
             if (known.contains(shard.digest)) {
-                Digest.write(each.bool(false), shard.digest);
+                Digest.write(each.constant(Form.DIGEST), shard.digest);
             } else {
-                each.bool(true).list(shard.entries, Entry::write);
+                shard.writeContent(each.constant(shard.form));
             }
         });
     }
@@ -138,7 +194,9 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      */
     static NetworkAllocations read(ByteReader in, Map<Digest, Shard> known) {
         return new NetworkAllocations(in.string(), in.list(each -> {
-            Shard shard = each.bool() ? new Shard(each.list(Entry::read)) : known.get(Digest.read(each));
+            Form form = each.constant(Form.class);
+            Shard shard =
+                    form == Form.DIGEST ? known.get(Digest.read(each)) : Shard.readContent(each, form == Form.GRANTS);
             if (shard == null) {
                 throw new MalformedBytesException("the update refers to allocations that this node does not have");
             }

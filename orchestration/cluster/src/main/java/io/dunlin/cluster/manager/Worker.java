@@ -366,6 +366,7 @@ public final class Worker implements Closeable {
                 .int64(incarnation)
                 .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag and the version.
                 .int64(knownVersion)
+                .bool(true) // Requests grants. Managers of version 0.3.0 ignore this flag.
                 .toBytes();
     }
 

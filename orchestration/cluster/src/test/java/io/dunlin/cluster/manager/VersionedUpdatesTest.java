@@ -57,7 +57,7 @@ class VersionedUpdatesTest {
 
         Follower(String id) {
             this.id = id;
-            this.response = watches.nextUpdate(state, id, VersionedUpdate.NO_VERSION);
+            this.response = watches.nextUpdate(state, id, VersionedUpdate.NO_VERSION, true);
             catchUp();
         }
 
@@ -67,7 +67,7 @@ class VersionedUpdatesTest {
                 updates++;
                 lastBytes = bytes.length;
                 current = Optional.of(VersionedUpdate.apply(bytes, current));
-                response = watches.nextUpdate(state, id, response.join().version());
+                response = watches.nextUpdate(state, id, response.join().version(), true);
             }
             return current.orElseThrow();
         }
@@ -136,7 +136,7 @@ class VersionedUpdatesTest {
                 NodeView view = Views.of(state, follower.id);
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
-                assertThat(received.allocations()).isEqualTo(new AllocationCache().of(state, view));
+                assertThat(received.allocations()).isEqualTo(new AllocationCache().of(state, view, true));
             }
         }
     }
@@ -158,11 +158,11 @@ class VersionedUpdatesTest {
     @Test
     void aVersionThatTheManagerDoesNotKnowGetsEverythingAtOnce() {
         swarmOf(2);
-        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION)
+        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION, true)
                 .join()
                 .version();
-        assertThat(watches.nextUpdate(state, "w0", version)).isNotDone();
-        assertThat(watches.nextUpdate(state, "w0", version + 1))
+        assertThat(watches.nextUpdate(state, "w0", version, true)).isNotDone();
+        assertThat(watches.nextUpdate(state, "w0", version + 1, true))
                 .isCompletedWithValueMatching(update -> update.base().isEmpty());
     }
 

@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -23,21 +24,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the gossip announcements of other nodes against the latest address and service allocations received from
+ * Validates the gossip announcements of other nodes against the latest addresses, identities and services received from
  * the managers. Immutable.
  */
 final class SwarmAllocations implements Allocations {
     private final Map<Integer, Network> byVni = new HashMap<>();
 
-    /** One node's allocations in a network. Service names are in lower case. */
-    private record Node(NetworkAllocations.Entry source, Set<Address> addresses, Set<String> services) {
-        static Node of(NetworkAllocations.Entry entry) {
-            return new Node(
-                    entry,
-                    Set.copyOf(entry.addresses()),
-                    entry.services().stream().map(SwarmAllocations::lowerCase).collect(Collectors.toUnmodifiableSet()));
-        }
-    }
+    /** The assignments that this snapshot is derived from, or null if there are none yet. */
+    private final @Nullable Assignments source;
 
     /**
      * The services of one network.
@@ -65,52 +59,48 @@ final class SwarmAllocations implements Allocations {
     }
 
     /** @param nodes the allocations of each node that has an address in the network, by the node's name */
-    private record Network(NetworkEntry entry, Map<String, Node> nodes, Services services) {
+    private record Network(NetworkEntry entry, Map<String, NodeGrants> nodes, Services services, ReservedNames reserved) {
         boolean isAllocated(IpAddress address) {
             Address wanted = IpamAddresses.address(address);
-            return nodes.values().stream().anyMatch(node -> node.addresses.contains(wanted));
+            return nodes.values().stream().anyMatch(node -> node.has(wanted));
         }
 
         @SuppressWarnings("ReferenceEquality") // Unchanged parts are shared with the earlier snapshot.
         boolean agreesOnEndpoints(@Nullable Network earlier, String node) {
-            return earlier != null
-                    && entry.isAttachable() == earlier.entry.isAttachable()
-                    && nodes.get(node) == earlier.nodes.get(node)
-                    && (entry.isAttachable() || services == earlier.services);
+            return earlier != null && reserved == earlier.reserved && nodes.get(node) == earlier.nodes.get(node);
         }
 
         @SuppressWarnings("ReferenceEquality")
         boolean retainsGrants(@Nullable Network earlier, String node) {
-            if (earlier == null || entry.isAttachable() != earlier.entry.isAttachable()) {
+            if (earlier == null || reserved != earlier.reserved) {
                 return false;
             }
-            Node now = nodes.get(node);
-            Node before = earlier.nodes.get(node);
-            return now == before
-                    || before == null
-                    || now != null
-                            && now.addresses.containsAll(before.addresses)
-                            && now.services.containsAll(before.services);
+            NodeGrants now = nodes.get(node);
+            NodeGrants before = earlier.nodes.get(node);
+            return now == before || before == null || now != null && now.retains(before);
         }
     }
 
     /** No allocations, as before the first assignments. All announcements are allowed. */
-    static final SwarmAllocations NONE = new SwarmAllocations();
+    static final SwarmAllocations NONE = new SwarmAllocations(null);
 
-    private SwarmAllocations() {}
+    private SwarmAllocations(@Nullable Assignments source) {
+        this.source = source;
+    }
 
     /** Returns the allocations in other assignments. They share the unchanged parts of this snapshot. */
     SwarmAllocations update(Optional<Assignments> assignments, ServiceSpecCache specs) {
         return assignments
-                .flatMap(latest -> latest.allocations().map(all -> update(latest.view(), all, specs)))
+                .map(latest -> latest.equals(source) ? this : update(latest, specs))
                 .orElse(NONE);
     }
 
-    private SwarmAllocations update(NodeView view, List<NetworkAllocations> all, ServiceSpecCache specs) {
+    private SwarmAllocations update(Assignments latest, ServiceSpecCache specs) {
+        NodeView view = latest.view();
         Map<String, NetworkEntry> networks =
                 view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
-        var updated = new SwarmAllocations();
-        for (NetworkAllocations allocations : all) {
+        var updated = new SwarmAllocations(latest);
+        for (NetworkAllocations allocations : latest.allocations().orElse(List.of())) {
             NetworkEntry entry = networks.get(allocations.network());
             if (entry != null) {
                 Optional<Network> before = Optional.ofNullable(byVni.get(entry.vni()))
@@ -118,21 +108,43 @@ final class SwarmAllocations implements Allocations {
                 Services services = before.map(Network::services)
                         .filter(known -> known.source.equals(view.services()))
                         .orElseGet(() -> Services.of(view, entry.id(), specs));
-                Map<String, Node> nodes =
+                Map<String, NodeGrants> nodes =
                         index(allocations, before.map(Network::nodes).orElse(Map.of()));
-                updated.byVni.put(entry.vni(), new Network(entry, nodes, services));
+                ReservedNames reserved = reserved(entry, allocations, services);
+                ReservedNames shared =
+                        before.map(Network::reserved).filter(reserved::equals).orElse(reserved);
+                updated.byVni.put(entry.vni(), new Network(entry, nodes, services, shared));
             }
         }
         return updated;
     }
 
-    private static Map<String, Node> index(NetworkAllocations allocations, Map<String, Node> before) {
-        var nodes = new HashMap<String, Node>();
+    private static ReservedNames reserved(NetworkEntry network, NetworkAllocations allocations, Services services) {
+        if (network.isAttachable()) {
+            return ReservedNames.ofAttachable(allocations.taskServices());
+        }
+        // With grants, nothing depends on the services, so a new one causes no check of all endpoints.
+        boolean hasGrants =
+                allocations.entries().stream().anyMatch(entry -> entry.grants().isPresent());
+        return new ReservedNames(false, hasGrants ? Set.of() : services.specs.keySet(), Set.of());
+    }
+
+    private static Map<String, NodeGrants> index(NetworkAllocations allocations, Map<String, NodeGrants> before) {
+        var nodes = new HashMap<String, NodeGrants>();
         for (NetworkAllocations.Entry entry : allocations.entries()) {
-            Node known = before.get(entry.node());
-            nodes.put(entry.node(), known != null && known.source.equals(entry) ? known : Node.of(entry));
+            NodeGrants known = before.get(entry.node());
+            nodes.put(entry.node(), known != null && known.isOf(entry) ? known : new NodeGrants(entry));
         }
         return nodes;
+    }
+
+    @Override
+    public boolean requiresVerified() {
+        return source != null && source.view().requiresVerified();
+    }
+
+    private boolean hasRoster() {
+        return source != null && source.roster().isPresent();
     }
 
     @Override
@@ -171,40 +183,20 @@ final class SwarmAllocations implements Allocations {
     }
 
     @Override
-    public boolean mayUse(String node, Vni vni, IpAddress address) {
+    public Optional<Admission> admit(String node, Vni vni, List<IpAddress> addresses, Admission announced) {
         Network network = byVni.get(vni.value());
         if (network == null) {
-            return true;
+            return Optional.of(announced);
         }
-        Node allocated = network.nodes.get(node);
-        return allocated != null && allocated.addresses.contains(IpamAddresses.address(address));
-    }
-
-    /**
-     * Returns whether the node may announce backends for the service. In an attachable network, this is allowed for
-     * every node, because {@code endpoint attach --service} can add any endpoint to any service.
-     */
-    @Override
-    public boolean mayServe(String node, Vni vni, String service) {
-        Network network = byVni.get(vni.value());
-        return grantsService(node, vni, service)
-                || network != null && !network.services.specs.containsKey(lowerCase(service));
-    }
-
-    @Override
-    public boolean grantsService(String node, Vni vni, String service) {
-        Network network = byVni.get(vni.value());
-        if (network == null || network.entry.isAttachable()) {
-            return true;
-        }
-        Node allocated = network.nodes.get(node);
-        return allocated != null && allocated.services.contains(lowerCase(service));
+        List<Address> claimed = addresses.stream().map(IpamAddresses::address).toList();
+        return Optional.ofNullable(network.nodes.get(node))
+                .flatMap(grants -> grants.admit(claimed, announced, network.reserved, hasRoster()));
     }
 
     /**
      * Returns whether the node may announce this service definition. Any node may announce a definition that exactly
      * matches the managers' definition. A service unknown to the managers, such as one from a configuration file, is
-     * accepted only from a node in the network, and only if its virtual IPs are unallocated.
+     * accepted only in an attachable network, from a node whose token allows it, and with unallocated virtual IPs.
      */
     @Override
     public boolean mayDefine(String node, Vni vni, ServiceSpec service) {
@@ -216,7 +208,9 @@ final class SwarmAllocations implements Allocations {
         if (managed != null) {
             return managed.filter(service::equals).isPresent();
         }
-        return network.nodes.containsKey(node)
+        NodeGrants grants = network.nodes.get(node);
+        return grants != null
+                && grants.mayDefine(service.name(), network.reserved)
                 && service.vips().stream()
                         .noneMatch(vip -> network.services.vips.contains(vip) || network.isAllocated(vip));
     }

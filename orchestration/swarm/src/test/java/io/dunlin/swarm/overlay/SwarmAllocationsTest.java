@@ -13,9 +13,11 @@ import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -24,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +53,27 @@ class SwarmAllocationsTest {
     private Allocations allocations() {
         latest = latest.update(observer.assignments(), new ServiceSpecCache());
         return latest;
+    }
+
+    private boolean mayUse(String node, IpAddress address) {
+        var announced = Admission.announced("ingress-" + node, List.of(), Map.of());
+        return allocations().admit(node, VNI, List.of(address), announced).isPresent();
+    }
+
+    /** Assigns the task {@code Web.1.t} to the worker, and returns its address. */
+    private IpAddress startTask() throws IOException {
+        apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
+        apply(new Command.Attach("n", worker.node(), "Web.1.t", List.of()));
+        return IpamAddresses.ip(
+                observer.requireManager().read(state -> state.addresses("n", worker.node(), "Web.1.t")).getFirst());
+    }
+
+    private List<String> servicesAt(IpAddress address) {
+        var announced = Admission.announced("Web.1.t", List.of("WEB", "unmanaged"), Map.of());
+        return allocations()
+                .admit("worker", VNI, List.of(address), announced)
+                .orElseThrow()
+                .services();
     }
 
     @BeforeEach
@@ -91,32 +115,29 @@ class SwarmAllocationsTest {
 
         apply(new Command.RemoveService("s"));
         assertThat(allocations().agreesOnService(second, VNI, "web")).isFalse();
-        assertThat(allocations().agreesOnEndpoints(second, "observer")).isFalse();
+        assertThat(allocations().agreesOnEndpoints(second, "observer")).isTrue();
     }
 
     @Test
     void aNodeMayUseOnlyItsOwnAddresses() throws IOException {
-        assertThat(allocations().mayUse("worker", VNI, workersAddress)).isTrue();
-        assertThat(allocations().mayUse("outsider", VNI, workersAddress)).isFalse();
-        assertThat(allocations().mayUse("worker", VNI, web.vips().getFirst())).isFalse();
+        assertThat(mayUse("worker", workersAddress)).isTrue();
+        assertThat(mayUse("outsider", workersAddress)).isFalse();
+        assertThat(mayUse("worker", web.vips().getFirst())).isFalse();
 
         apply(new Command.RemoveNode(worker.node(), true));
-        assertThat(allocations().mayUse("worker", VNI, workersAddress)).isFalse();
+        assertThat(mayUse("worker", workersAddress)).isFalse();
     }
 
     @Test
     void aNodeIsABackendFromTheAssignmentOfItsTaskUntilThatHasDrained() throws IOException {
-        assertThat(allocations().mayServe("worker", VNI, "WEB")).isFalse();
-
-        apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
-        assertThat(allocations().mayServe("worker", VNI, "web")).isTrue();
-        assertThat(allocations().mayServe("outsider", VNI, "web")).isFalse();
+        IpAddress address = startTask();
+        assertThat(servicesAt(address)).containsExactly("WEB");
 
         apply(new Command.PlanTasks(1, List.of(), List.of("t")));
-        assertThat(allocations().mayServe("worker", VNI, "web")).isTrue();
+        assertThat(servicesAt(address)).containsExactly("WEB");
 
         apply(new Command.ReportTasks(worker.node(), List.of(new TaskReport("t", TaskPhase.ENDED, ""))));
-        assertThat(allocations().mayServe("worker", VNI, "web")).isFalse();
+        assertThat(servicesAt(address)).isEmpty();
     }
 
     @Test
@@ -129,35 +150,44 @@ class SwarmAllocationsTest {
     }
 
     @Test
-    void anotherServiceNeedsAMemberOfTheNetworkAndAFreeVirtualIp() {
+    void anotherServiceNeedsAMemberOfAnAttachableNetworkAndAFreeVirtualIp() throws IOException {
         ServiceSpec own = ServiceSpec.named("own");
         assertThat(allocations().mayDefine("worker", VNI, own.vip("10.0.0.200")))
-                .isTrue();
-        assertThat(allocations().mayDefine("outsider", VNI, own.vip("10.0.0.200")))
                 .isFalse();
-        for (IpAddress taken : List.of(workersAddress, web.vips().getFirst())) {
-            assertThat(allocations().mayDefine("worker", VNI, own.vip(taken.toString())))
+
+        var shared = new Vni(5001);
+        apply(new Command.CreateNetwork(NetworkEntry.of("m", "shared").withAllocation(shared.value(), List.of())));
+        apply(new Command.CreateService(ServiceSettings.entry("v", "m", ServiceSpec.named("managed"))));
+        apply(new Command.Attach("m", observer.node(), "one", List.of()));
+        apply(new Command.Attach("m", worker.node(), "two", List.of()));
+        assertThat(allocations().mayDefine("worker", shared, own.vip("10.0.1.200")))
+                .isTrue();
+        assertThat(allocations().mayDefine("outsider", shared, own.vip("10.0.1.200")))
+                .isFalse();
+        List<Address> taken = observer.requireManager()
+                .read(state -> List.of(
+                        state.addresses("m", worker.node(), "two").getFirst(),
+                        state.service("v").orElseThrow().vips().getFirst()));
+        for (Address address : taken) {
+            assertThat(allocations().mayDefine("worker", shared, own.vip(address.toString())))
                     .isFalse();
         }
     }
 
     @Test
     void grantsAreRetainedUntilAnAddressOrATaskIsTakenAway() throws IOException {
+        var _ = startTask();
         Allocations first = allocations();
-        apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
-        Allocations grown = allocations();
-        assertThat(grown.retainsGrants(first, "worker")).isTrue();
-        assertThat(grown.retainsGrants(SwarmAllocations.NONE, "worker")).isFalse();
-        assertThat(grown.grantsService("worker", VNI, "web")).isTrue();
-        assertThat(grown.mayServe("worker", VNI, "unmanaged")).isTrue();
-        assertThat(grown.grantsService("worker", VNI, "unmanaged")).isFalse();
+        apply(new Command.CreateService(ServiceSettings.entry("v", "n", ServiceSpec.named("other"))));
+        assertThat(allocations().retainsGrants(SwarmAllocations.NONE, "worker")).isFalse();
+        assertThat(allocations().retainsGrants(first, "worker")).isTrue();
 
         apply(new Command.PlanTasks(1, List.of(), List.of("t")));
         apply(new Command.ReportTasks(worker.node(), List.of(new TaskReport("t", TaskPhase.ENDED, ""))));
         Allocations shrunk = allocations();
-        assertThat(shrunk.retainsGrants(grown, "worker")).isFalse();
+        assertThat(shrunk.retainsGrants(first, "worker")).isFalse();
 
-        apply(new Command.Detach("n", worker.node(), "ingress-worker"));
+        apply(new Command.Detach("n", worker.node(), "Web.1.t"));
         assertThat(allocations().retainsGrants(shrunk, "worker")).isFalse();
     }
 }

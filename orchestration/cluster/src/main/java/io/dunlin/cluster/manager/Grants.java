@@ -1,0 +1,59 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.state.Scope;
+import io.dunlin.ipam.Address;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The identities that the managers have granted to one node in one network (docs/adr/0064).
+ *
+ * @param ingress the addresses of the node's ingress endpoint
+ * @param scope the scope of the node's token, if it has joined with a scoped one
+ * @param signs whether the node {@linkplain Roster.Entry#signs must sign} its key exchanges
+ */
+public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> scope, boolean signs) {
+    public Grants {
+        tasks = List.copyOf(tasks);
+        ingress = List.copyOf(ingress);
+    }
+
+    /**
+     * A task on the node.
+     *
+     * @param name the name of the task, and thus of its endpoint
+     * @param service the name of its service
+     * @param addresses its addresses. They are empty for a container whose node has not reported them yet, because Docker
+     *     takes addresses before it says for which container. Such a task may use any address of its node that belongs to
+     *     no other task
+     */
+    public record Task(String name, String service, List<Address> addresses) {
+        public Task {
+            addresses = List.copyOf(addresses);
+        }
+
+        private static void write(ByteWriter out, Task task) {
+            out.string(task.name).string(task.service).list(task.addresses, ByteWriter::address);
+        }
+
+        private static Task read(ByteReader in) {
+            return new Task(in.string(), in.string(), in.list(ByteReader::address));
+        }
+    }
+
+    void write(ByteWriter out) {
+        out.list(tasks, Task::write).list(ingress, ByteWriter::address).bool(scope.isPresent());
+        scope.ifPresent(each -> each.write(out));
+        out.bool(signs);
+    }
+
+    static Grants read(ByteReader in) {
+        return new Grants(
+                in.list(Task::read),
+                in.list(ByteReader::address),
+                in.bool() ? Optional.of(Scope.read(in)) : Optional.empty(),
+                in.bool());
+    }
+}
