@@ -792,6 +792,7 @@ components:
         labels: {$ref: '#/components/schemas/Labels'}
         addresses: {type: array, items: {type: string}}
         encrypted: {type: boolean}
+        verified: {type: boolean, description: "Whether a swarm's managers vouch for the identity"}
     Labels: {type: object, additionalProperties: {type: string}}
     Swarm:
       type: object

@@ -56,7 +56,8 @@ final class WhoisCommand extends ClientCommand {
                 "Network:    " + caller.network() + (caller.encrypted() ? " (encrypted)" : " (not encrypted)"),
                 "Addresses:  " + list(caller.addresses()),
                 "Services:   " + list(caller.services()),
-                "Labels:     " + list(labels));
+                "Labels:     " + list(labels),
+                "Verified:   " + (caller.verified() ? "yes" : "no"));
     }
 
     private static String list(List<String> values) {

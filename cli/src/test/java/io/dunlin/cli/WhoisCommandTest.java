@@ -88,6 +88,7 @@ class WhoisCommandTest {
                 Addresses:  10.0.0.7, fd00:a::7
                 Services:   api
                 Labels:     team=ops, tier=web
+                Verified:   no
                 """, ""));
     }
 
@@ -97,7 +98,7 @@ class WhoisCommandTest {
         assertThat(json.readTree(whois("--json --network blue 10.0.1.9:80").out()))
                 .isEqualTo(json.readTree("""
                 {"address": "10.0.1.9", "caller": {"endpoint": "printer", "node": "", "network": "blue", "services": [],
-                 "labels": {}, "addresses": ["10.0.1.9"], "encrypted": false}}"""));
+                 "labels": {}, "addresses": ["10.0.1.9"], "encrypted": false, "verified": false}}"""));
 
         MemoryCommands.Result unknown = whois("--json --network red 10.0.1.9");
         assertThat(unknown.code()).isEqualTo(1);

@@ -45,7 +45,7 @@ class ArchitectureTest {
             Map.entry("capture", Set.of()),
             Map.entry("gateway", Set.of("host")),
             Map.entry("host", Set.of()),
-            Map.entry("identity", Set.of("peers", "records")),
+            Map.entry("identity", Set.of("managers", "peers", "records")),
             Map.entry("keys", Set.of("workers")),
             Map.entry("local", Set.of()),
             Map.entry("managers", Set.of("addresses", "peers", "records")),

@@ -32,7 +32,8 @@ public record WhoisReply(
             List<String> services,
             Map<String, String> labels,
             List<String> addresses,
-            boolean encrypted) {
+            boolean encrypted,
+            boolean verified) {
         public Endpoint {
             services = List.copyOf(services);
             labels = Collections.unmodifiableMap(new TreeMap<>(labels));
@@ -48,7 +49,8 @@ public record WhoisReply(
                 caller.services(),
                 caller.labels(),
                 caller.addresses().stream().map(IpAddress::toString).toList(),
-                caller.isEncrypted());
+                caller.isEncrypted(),
+                caller.isVerified());
         return new WhoisReply(address.toString(), endpoint, null);
     }
 
