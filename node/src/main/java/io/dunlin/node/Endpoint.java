@@ -9,7 +9,6 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.wire.MacAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
@@ -218,8 +217,7 @@ public final class Endpoint implements AutoCloseable {
                         network.vni(),
                         new Route.Local(
                                 device,
-                                MacAddress.ofEndpoint(
-                                        spec.addresses().getFirst().low()))));
+                                record().macOf(spec.addresses().getFirst()))));
     }
 
     /**

@@ -13,7 +13,6 @@ import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -321,7 +320,7 @@ public final class OverlayNetwork implements AutoCloseable {
             requireFree(endpoint.name(), endpoint.addresses());
             var record = new EndpointRecord(
                     vni,
-                    0,
+                    node.member() == null ? 0 : IdentityHash.macOf(endpoint, options),
                     endpoint.addresses(),
                     ServiceRole.of(endpoint),
                     List.of(),
@@ -333,7 +332,7 @@ public final class OverlayNetwork implements AutoCloseable {
             assign(
                     endpoint.name(),
                     endpoint.addresses(),
-                    address -> new Route.Local(device, MacAddress.ofEndpoint(address.low())));
+                    address -> new Route.Local(device, record.macOf(address)));
             String service = endpoint.service();
             if (service != null) {
                 node.clients().serve(vni, List.of(service), endpoint.addresses(), spec.subnets());

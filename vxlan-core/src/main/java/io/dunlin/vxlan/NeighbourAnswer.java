@@ -8,6 +8,7 @@ import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Ipv6Header;
+import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.NeighbourMessage;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,10 @@ public final class NeighbourAnswer {
             return DropReason.ARP_UNANSWERED;
         }
         int sender = ArpMessage.senderIpv4(memory, arp);
-        ArpMessage.write(memory, arp, ArpMessage.REPLY, local.mac(), target, sourceMac, sender);
+        long mac = macOf(local, target);
+        ArpMessage.write(memory, arp, ArpMessage.REPLY, mac, target, sourceMac, sender);
         batch.resize(index, ArpMessage.LENGTH);
-        VxlanEncap.encap(batch, index, vni, local.mac(), sourceMac, EthernetHeader.TYPE_ARP);
+        VxlanEncap.encap(batch, index, vni, mac, sourceMac, EthernetHeader.TYPE_ARP);
         return null;
     }
 
@@ -124,10 +126,11 @@ public final class NeighbourAnswer {
                 targetLow,
                 probe ? ALL_NODES_HIGH : sourceHigh,
                 probe ? ALL_NODES_LOW : sourceLow);
-        NeighbourMessage.writeAdvertisement(memory, icmp, flags, targetHigh, targetLow, local.mac());
+        long mac = macOf(local, targetLow);
+        NeighbourMessage.writeAdvertisement(memory, icmp, flags, targetHigh, targetLow, mac);
         IcmpHeader.completeIpv6(memory, ip, icmp, NeighbourMessage.LENGTH_WITH_MAC);
         batch.resize(index, Ipv6Header.LENGTH + NeighbourMessage.LENGTH_WITH_MAC);
-        VxlanEncap.encap(batch, index, vni, local.mac(), probe ? ALL_NODES_MAC : sourceMac, EthernetHeader.TYPE_IPV6);
+        VxlanEncap.encap(batch, index, vni, mac, probe ? ALL_NODES_MAC : sourceMac, EthernetHeader.TYPE_IPV6);
         return null;
     }
 
@@ -139,5 +142,10 @@ public final class NeighbourAnswer {
         return Ipv6Header.destinationHigh(memory, ip) == ALL_NODES_HIGH
                 && Ipv6Header.destinationLow(memory, ip) >>> 24 == SOLICITED_NODE_PREFIX
                 && !NeighbourMessage.hasOption(memory, icmp, bytes, NeighbourMessage.OPTION_SOURCE_MAC);
+    }
+
+    /** Only static peers ask, and their forwarding entries have the MAC address that is derived from the IP address. */
+    private static long macOf(Route.Local local, long addressLow) {
+        return MacAddress.isOfIdentity(local.mac()) ? MacAddress.ofEndpoint(addressLow) : local.mac();
     }
 }

@@ -137,7 +137,8 @@ public final class EarlySyns implements Pollable {
                 IpHeader.sourceLow(frames, frame + IP));
         return source instanceof Route.Remote from
                 && from.vtep().high() == peerHigh[slot]
-                && from.vtep().low() == peerLow[slot];
+                && from.vtep().low() == peerLow[slot]
+                && IdentityMacs.isFrom(from, EthernetHeader.source(frames, frame + VxlanHeader.LENGTH));
     }
 
     private void move(int slot, PacketBatch batch) {

@@ -4,6 +4,7 @@ import io.dunlin.node.multicast.GroupAddress;
 import io.dunlin.node.multicast.GroupMember;
 import io.dunlin.node.multicast.Receivers;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.packet.Counter;
@@ -171,7 +172,9 @@ final class GroupCopies {
         long high = IpHeader.destinationHigh(batch.memory(), batch.start(index));
         long low = IpHeader.destinationLow(batch.memory(), batch.start(index));
         long to = GroupAddress.isMulticast(high, low) ? GroupAddress.mac(high, low) : MacAddress.BROADCAST.bits();
-        long from = MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, index));
+        long from = PacketRoute.ofSource(batch, index, network.vni().value(), table) instanceof Route.Local own
+                ? own.mac()
+                : MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, index));
         for (int k = 0; k < batch.segments(index); k++) {
             int copy = copy(index, k);
             boolean needsFragments = copies.length(copy) > mtus.mtu();

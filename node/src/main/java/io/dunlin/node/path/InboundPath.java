@@ -389,7 +389,7 @@ public final class InboundPath {
             case Route.Gateway _ -> batch.drop(i, DropReason.GATEWAY);
             case Route.Remote _ -> batch.drop(i, DropReason.HAIRPIN);
             case Route.Local local -> {
-                if (decap.destinationMac(i) != local.mac() && !isToClient) {
+                if (!IdentityMacs.isTo(batch, i, local, decap.destinationMac(i)) && !isToClient) {
                     batch.drop(i, DropReason.WRONG_MAC);
                 } else if (services.isolation().covers(vni)
                         && services.isolation().blocksDestination(batch, i, vni)) {
@@ -422,7 +422,8 @@ public final class InboundPath {
     private boolean isSender(int i, @Nullable Route source) {
         return source instanceof Route.Remote from
                 && from.vtep().high() == batch.peerHigh(i)
-                && from.vtep().low() == batch.peerLow(i);
+                && from.vtep().low() == batch.peerLow(i)
+                && IdentityMacs.isFrom(from, decap.sourceMac(i));
     }
 
     /**
@@ -444,7 +445,8 @@ public final class InboundPath {
             // Count the original packet as dropped. Its buffer now holds the ICMP error.
             counters.drop(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
-            VxlanEncap.encap(batch, i, network.vni().value(), destination.mac(), decap.sourceMac(i));
+            long from = IdentityMacs.source(batch, i, destination, decap.sourceMac(i));
+            VxlanEncap.encap(batch, i, network.vni().value(), from, decap.sourceMac(i));
             egress.toUnderlay(batch, i, network, nowNanos);
         } else {
             batch.drop(i, DropReason.TOO_BIG);

@@ -115,7 +115,7 @@ public final class MulticastStage {
         for (int i = first; i < batch.count(); i = next(batch, i + 1)) {
             ForwardingTable.Network network = decap.network(i);
             if (groups.covers(network.vni().value()) && revive(batch, i, network, table)) {
-                finish(batch, egress, i, receive(batch, i, network, table, now));
+                finish(batch, egress, i, receive(batch, i, decap.sourceMac(i), network, table, now));
             }
         }
         copies.finish();
@@ -203,14 +203,15 @@ public final class MulticastStage {
     }
 
     private @Nullable DropReason receive(
-            PacketBatch batch, int i, ForwardingTable.Network network, ForwardingTable table, long now) {
+            PacketBatch batch, int i, long sourceMac, ForwardingTable.Network network, ForwardingTable table, long now) {
         if (MembershipReport.isGroupManagement(batch, i)) {
             return DropReason.GROUP_MANAGEMENT;
         }
         int vni = network.vni().value();
         if (!(PacketRoute.ofSource(batch, i, vni, table) instanceof Route.Remote from)
                 || from.vtep().high() != batch.peerHigh(i)
-                || from.vtep().low() != batch.peerLow(i)) {
+                || from.vtep().low() != batch.peerLow(i)
+                || !IdentityMacs.isFrom(from, sourceMac)) {
             return DropReason.SPOOFED_SOURCE;
         }
         TunnelEcn.decapsulate(batch, i);

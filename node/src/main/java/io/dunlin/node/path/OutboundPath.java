@@ -415,7 +415,7 @@ public final class OutboundPath {
             return;
         }
         boolean needsFragments = accepted > peerMtus.mtu() && Segmenter.largest(batch, i) > peerMtus.mtu();
-        encapsulate(i, own.mac(), remote, network);
+        encapsulate(i, IdentityMacs.source(batch, i, own, remote.announcedMac()), remote, network);
         if (needsFragments) {
             fragments.split(batch, i, peerMtus.mtu());
         }

@@ -156,7 +156,7 @@ final class PolicyFilter {
             }
             case Route.Remote remote -> {
                 long mac = from instanceof Route.Local own
-                        ? own.mac()
+                        ? IdentityMacs.source(batch, i, own, remote.announcedMac())
                         : MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, i));
                 VxlanEncap.encap(batch, i, vni, mac, remote.mac(PacketRoute.destinationLow(batch, i)));
                 batch.setPeer(i, remote.vtep().high(), remote.vtep().low());

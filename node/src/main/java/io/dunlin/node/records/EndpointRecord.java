@@ -131,6 +131,11 @@ public record EndpointRecord(
         return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp);
     }
 
+    /** Returns the MAC address of one of the endpoint's addresses. */
+    public long macOf(IpAddress address) {
+        return mac != 0 ? mac : MacAddress.ofEndpoint(address.low());
+    }
+
     /** Returns the name of a node's ingress endpoints, by which other nodes recognize them. */
     public static String ingressName(String node) {
         String name = "ingress-" + node;

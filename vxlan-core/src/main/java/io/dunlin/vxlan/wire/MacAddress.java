@@ -14,6 +14,7 @@ public record MacAddress(long bits) {
     private static final long GROUP = 0x0100_0000_0000L;
 
     private static final long OVERLAY_PREFIX = 0x0242_0000_0000L;
+    private static final long IDENTITY_PREFIX = 0x0244_0000_0000L;
 
     public MacAddress {
         if (bits >>> 48 != 0) {
@@ -28,6 +29,19 @@ public record MacAddress(long bits) {
      */
     public static long ofEndpoint(long addressLow) {
         return OVERLAY_PREFIX | (addressLow & 0xffff_ffffL);
+    }
+
+    /**
+     * Returns the MAC address that stands for an endpoint's identity: 02:44 followed by a hash of that identity. It tells
+     * the endpoint from others that have had the same IP address.
+     */
+    public static long ofIdentity(int hash) {
+        return IDENTITY_PREFIX | Integer.toUnsignedLong(hash);
+    }
+
+    /** Returns whether the address has the form of {@link #ofIdentity}. */
+    public static boolean isOfIdentity(long bits) {
+        return bits >>> Integer.SIZE == IDENTITY_PREFIX >>> Integer.SIZE;
     }
 
     /**
