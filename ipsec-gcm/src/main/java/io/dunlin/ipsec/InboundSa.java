@@ -78,6 +78,11 @@ public final class InboundSa {
         return isExtended;
     }
 
+    /** Returns the highest sequence number of an authentic packet so far. Thread-safe. */
+    public long highestReceived() {
+        return (long) HIGHEST.getOpaque(this);
+    }
+
     SaKey key() {
         return key;
     }

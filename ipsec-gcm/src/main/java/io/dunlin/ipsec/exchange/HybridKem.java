@@ -32,7 +32,7 @@ import javax.security.auth.DestroyFailedException;
  * Thread-safe.
  */
 public final class HybridKem {
-    private static final int X25519_LENGTH = 32;
+    static final int X25519_LENGTH = 32;
     private static final int ENCAPSULATION_KEY_LENGTH = 1184;
     private static final int CIPHERTEXT_LENGTH = 1088;
 
@@ -139,6 +139,15 @@ public final class HybridKem {
         }
     }
 
+    /** Generates the key pair with which a node authenticates its messages. */
+    public MessageKeys messageKeys() {
+        try {
+            return new MessageKeys(generate(X25519, NamedParameterSpec.X25519));
+        } catch (GeneralSecurityException e) {
+            throw unavailable(e);
+        }
+    }
+
     private KeyPair generate(String algorithm, NamedParameterSpec parameters) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(parameters, random);
@@ -146,7 +155,7 @@ public final class HybridKem {
     }
 
     /** Runs X25519 with the public key at the end of a share. The JDK rejects a point of small order. */
-    private static byte[] agree(PrivateKey own, byte[] share) throws GeneralSecurityException {
+    static byte[] agree(PrivateKey own, byte[] share) throws GeneralSecurityException {
         KeyAgreement agreement = KeyAgreement.getInstance(X25519);
         agreement.init(own);
         agreement.doPhase(publicKey(X25519, X25519_HEADER, tail(share, X25519_LENGTH)), true);
@@ -158,7 +167,7 @@ public final class HybridKem {
                 .generatePublic(new X509EncodedKeySpec(concat(HexFormat.of().parseHex(header), raw)));
     }
 
-    private static byte[] raw(PublicKey key, int length) {
+    static byte[] raw(PublicKey key, int length) {
         return tail(key.getEncoded(), length);
     }
 

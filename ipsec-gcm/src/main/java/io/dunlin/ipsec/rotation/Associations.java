@@ -90,7 +90,7 @@ final class Associations {
      * there is no {@linkplain Peer#keyFor key for the peer}, or if {@link #MAX_PER_KEY} is reached.
      */
     @Nullable
-    private InboundSa inbound(RingKey clusterKey, Peer from) {
+    InboundSa inbound(RingKey clusterKey, Peer from) {
         Incarnation peer = from.incarnation();
         RingKey key = from.keyFor(clusterKey);
         if (peer == null || key == null) {
@@ -148,7 +148,7 @@ final class Associations {
         RingKey clusterKey = id == null ? null : ring.key(id);
         RingKey key = clusterKey == null ? null : peer.keyFor(clusterKey);
         Spi spi = id == null ? null : peer.offered(id);
-        if (incarnation == null || key == null || spi == null || !peer.isConfirmed()) {
+        if (incarnation == null || key == null || spi == null || !peer.isConfirmed() || peer.isRollbackWitness()) {
             return null;
         }
         return outbound(key, incarnation, spi);

@@ -42,8 +42,8 @@ final class KeyExchanges {
     private final PairKeys keys;
     private final HybridKem kem;
     private final PeerAuthenticator authenticator;
-    private final Outlet outlet;
-    private final long retryNanos;
+    private final Channels channels;
+    private final RotationConfig config;
 
     private enum Progress {
         NONE,
@@ -57,15 +57,15 @@ final class KeyExchanges {
             PairKeys keys,
             HybridKem kem,
             PeerAuthenticator authenticator,
-            Outlet outlet,
-            long retryNanos) {
+            Channels channels,
+            RotationConfig config) {
         this.name = name;
         this.peers = peers;
         this.keys = keys;
         this.kem = kem;
         this.authenticator = authenticator;
-        this.outlet = outlet;
-        this.retryNanos = retryNanos;
+        this.channels = channels;
+        this.config = config;
     }
 
     /**
@@ -102,9 +102,10 @@ final class KeyExchanges {
 
     /** Sends or retransmits a request if one is due, and returns whether it did. */
     private boolean request(BootId ownBoot, KeyRing ring, Peer peer, Incarnation incarnation, long nowNanos) {
-        // A full ring cannot take the peer's newer key until one of its own keys has been agreed and promoted.
-        KeyId key = ring.isFull() && ring.isBehind(peer.newest()) ? ring.newest() : peer.newest();
-        if (key == null || ring.key(key) == null || !peer.isAlive()) {
+        // This node may be unable or unwilling to take the peer's newer key, and must agree on one of its own meanwhile.
+        KeyId key = ring.isBehind(peer.newest()) ? ring.newest() : peer.newest();
+        RingKey clusterKey = key == null ? null : ring.key(key);
+        if (key == null || clusterKey == null || !peer.isAlive()) {
             return false;
         }
         Exchange exchange = keys.find(key, incarnation);
@@ -119,11 +120,15 @@ final class KeyExchanges {
                 return false;
             }
             HybridKem.Initiator initiator = kem.initiate();
-            var request = new ExchangeMessage(false, ownBoot, incarnation.boot(), key, initiator.share(), EMPTY);
+            // Every version that authenticates its messages also supports independent pair keys.
+            int length = channels.isEstablished(peer)
+                    ? Math.max(config.keyLength(), clusterKey.length())
+                    : ExchangeMessage.MIXED;
+            var request = new ExchangeMessage(false, ownBoot, incarnation.boot(), key, length, initiator.share(), EMPTY);
             exchange = Exchange.ofRequest(request, request.transcript(name, peer.name(), EMPTY), initiator);
             keys.add(key, incarnation, exchange);
         } else if (exchange.initiator() == null
-                || nowNanos - exchange.sentNanos() < peer.retryDelay(exchange.transmissions(), retryNanos)) {
+                || nowNanos - exchange.sentNanos() < peer.retryDelay(exchange.transmissions(), config.retry().toNanos())) {
             return false;
         }
         send(peer, exchange, nowNanos);
@@ -131,8 +136,8 @@ final class KeyExchanges {
     }
 
     /**
-     * Processes the peer's waiting message. A message that has overtaken the peer's boot ID, the cluster key or the
-     * peer's identity keeps waiting.
+     * Processes the peer's waiting message. A message that has overtaken the peer's boot ID or the cluster key keeps
+     * waiting.
      */
     private Progress receive(BootId ownBoot, KeyRing ring, Peer peer, Incarnation incarnation, long nowNanos) {
         ExchangeInbox inbox = peer.inbox();
@@ -140,8 +145,7 @@ final class KeyExchanges {
         RingKey key = message == null ? null : ring.key(message.key());
         if (message == null
                 || key == null
-                || !message.from().equals(incarnation.boot())
-                || authenticator.identity(peer.name()).equals(PeerIdentity.UNKNOWN)) {
+                || !message.from().equals(incarnation.boot())) {
             return Progress.NONE;
         }
         inbox.clear();
@@ -173,9 +177,9 @@ final class KeyExchanges {
         }
         PeerProof proof = authenticate(peer.name(), requestTranscript, request);
         HybridKem.Response response = kem.respond(request.share());
-        var reply = new ExchangeMessage(true, request.to(), request.from(), key.id(), response.share(), EMPTY);
+        var reply = new ExchangeMessage(true, request.to(), request.from(), key.id(), request.keyLength(), response.share(), EMPTY);
         byte[] transcript = reply.transcript(name, peer.name(), requestTranscript);
-        RingKey pairKey = key.mix(response.secret(), transcript);
+        RingKey pairKey = pairKey(key, reply, response.secret(), transcript);
         var exchange = Exchange.ofReply(reply, requestTranscript, transcript, pairKey, proof);
         keys.add(key.id(), incarnation, exchange);
         send(peer, exchange, nowNanos);
@@ -190,8 +194,14 @@ final class KeyExchanges {
         }
         byte[] transcript = reply.transcript(peer.name(), name, exchange.requestTranscript());
         PeerProof proof = authenticate(peer.name(), transcript, reply);
-        exchange.complete(key.mix(initiator.finish(reply.share()), transcript), proof);
+        exchange.complete(pairKey(key, reply, initiator.finish(reply.share()), transcript), proof);
         return true;
+    }
+
+    private static RingKey pairKey(RingKey key, ExchangeMessage reply, byte[] secret, byte[] transcript) {
+        return reply.keyLength() == ExchangeMessage.MIXED
+                ? key.mix(secret, transcript)
+                : key.replace(secret, transcript, reply.keyLength());
     }
 
     private PeerProof authenticate(String peer, byte[] transcript, ExchangeMessage message) throws InvalidKeyException {
@@ -207,8 +217,8 @@ final class KeyExchanges {
         if (message != null) {
             // The envelope of each fragment has both names, which may take up to half of the packet.
             int names = name.getBytes(UTF_8).length + peer.name().getBytes(UTF_8).length;
-            Fragments.split(message.encode(), Fragments.MAX_LENGTH - names)
-                    .forEach(fragment -> outlet.send(peer.name(), fragment));
+            Fragments.split(message.encode(), Fragments.MAX_LENGTH - Channels.OVERHEAD - names)
+                    .forEach(fragment -> channels.send(peer, fragment));
         }
     }
 }

@@ -118,13 +118,10 @@ public final class KeyRing implements AutoCloseable {
         return new KeyRing(keys, id, dueMillis);
     }
 
-    /**
-     * Returns a copy of this key ring without the given key, and wipes that key. The key must be older than the current
-     * key.
-     */
+    /** Returns a copy of this key ring without a key, which it wipes. It may be any key except the current one. */
     KeyRing retire(KeyId id) {
         RingKey key = key(id);
-        if (key == null || current == null || !current.isAfter(id)) {
+        if (key == null || id.equals(current)) {
             throw new IllegalArgumentException("key " + id + " cannot be retired from " + this);
         }
         var fewer = new ArrayList<>(keys);

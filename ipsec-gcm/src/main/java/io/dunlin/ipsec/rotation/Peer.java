@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.rotation;
 
+import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.rotation.RotationMessage.Offer;
@@ -22,11 +23,22 @@ final class Peer {
     /** The number of quick retransmissions, after which the configured interval applies. */
     private static final int QUICK_RETRIES = 6;
 
+    /** The highest sequence number to which an acknowledgment may move this node's own, so that it cannot overflow. */
+    private static final long MAX_SKIP = 1L << 62;
+
     private final String name;
     private final PairKeys pairKeys;
     private final ExchangeInbox inbox = new ExchangeInbox();
 
+    private final Channel channel = new Channel();
+
     private boolean isAlive;
+
+    /** The association on which the peer was sending when it was declared failed, or null. */
+    @Nullable
+    private InboundSa inboundAtFailure;
+
+    private long receivedAtFailure;
 
     // ---- received from the peer
 
@@ -59,11 +71,17 @@ final class Peer {
     private Advertisement advertisement;
 
     private long sequence;
+    private long skipped;
     private long acknowledged;
     private long confirmedFrom;
     private long sentNanos;
     private int transmissions;
     private boolean isUrgent;
+    private boolean isPolled;
+
+    /** The newest key whose ESP sequence numbers this node may have used before a rollback, or null. */
+    @Nullable
+    private KeyId lastSuspectKey;
 
     @Nullable
     private KeyId selectedKey;
@@ -102,8 +120,18 @@ final class Peer {
         return inbox;
     }
 
+    Channel channel() {
+        return channel;
+    }
+
+    /** Returns the last sequence number, without the numbers that were skipped on the peer's word. */
     long sequence() {
-        return sequence;
+        return sequence - skipped;
+    }
+
+    /** Returns how often the latest status message has been transmitted. */
+    int transmissions() {
+        return transmissions;
     }
 
     String name() {
@@ -137,8 +165,21 @@ final class Peer {
     void setAlive(boolean alive) {
         if (alive && !isAlive) {
             requireConfirmation();
+            inboundAtFailure = null;
         }
         isAlive = alive;
+    }
+
+    /** Starts to watch whether the packets of a failed peer keep arriving, unless that is being watched already. */
+    void watchInbound(@Nullable InboundSa sa) {
+        if (inboundAtFailure == null && sa != null) {
+            inboundAtFailure = sa;
+            receivedAtFailure = sa.highestReceived();
+        }
+    }
+
+    boolean hasSentSinceFailure() {
+        return inboundAtFailure != null && inboundAtFailure.highestReceived() != receivedAtFailure;
     }
 
     /**
@@ -229,6 +270,7 @@ final class Peer {
         offers = List.of();
         sendingKey = null;
         selectedKey = null;
+        lastSuspectKey = null;
         advertisement = null;
         requireConfirmation();
     }
@@ -283,6 +325,7 @@ final class Peer {
     /** Returns whether the peer is refused its newest key, because it could not be authenticated. */
     boolean isUnauthenticated() {
         return inbox.isRejected()
+                || channel.isRejected() && !canSend()
                 || incarnation != null
                         && newest != null
                         && !canSendWith(newest)
@@ -308,6 +351,9 @@ final class Peer {
         }
         if (best != null) {
             selectedKey = best;
+            if (lastSuspectKey != null && best.isAfter(lastSuspectKey)) {
+                lastSuspectKey = null;
+            }
         }
         return best;
     }
@@ -321,6 +367,34 @@ final class Peer {
                 && incarnation.boot().equals(status.from())
                 && ownBoot.equals(status.to())
                 && status.seen() > sequence;
+    }
+
+    /**
+     * Acts on a status that {@linkplain #acknowledgesUnsentStatus reports a rollback}: stops sending with any key that
+     * either node has now, and continues after the acknowledged number, because the peer ignores lower ones.
+     */
+    void suspectRollback(Status status, KeyRing ring) {
+        lastSuspectKey = ring.isBehind(status.newest()) ? status.newest() : ring.newest();
+        if (status.seen() < MAX_SKIP) {
+            skipped += status.seen() - sequence;
+            sequence = status.seen();
+        }
+        requireConfirmation();
+    }
+
+    boolean isRollbackWitness() {
+        return lastSuspectKey != null;
+    }
+
+    @Nullable
+    KeyId lastSuspectKey() {
+        return lastSuspectKey;
+    }
+
+    /** Asks for the peer's acknowledgment without using a new sequence number, which could hide a rollback. */
+    void poll() {
+        isPolled = true;
+        isUrgent = true;
     }
 
     /** Schedules a status message that the peer must acknowledge, even if the advertised state has not changed. */
@@ -395,12 +469,14 @@ final class Peer {
         sentNanos = nowNanos;
         transmissions = isUrgent ? 1 : transmissions + 1;
         isUrgent = false;
+        boolean needsAnswer = isPolled || acknowledged < sequence;
+        isPolled = false;
         return new Status(
                 ownBoot,
                 advertisement.to(),
                 sequence,
                 peerSequence,
-                acknowledged < sequence,
+                needsAnswer,
                 advertisement.wantsRotation(),
                 advertisement.newest(),
                 advertisement.sendingKey(),

@@ -34,13 +34,21 @@ public interface PeerAuthenticator {
     /** Returns what is known about the peer of the given name. Called often, so it must be fast. */
     PeerIdentity identity(String peer);
 
-    /** Returns a number that changes whenever {@link #identity} or {@link #verify} may have a different result. */
+    /**
+     * Returns whether the peer runs a version that authenticates all its key messages, so that plain ones in its name
+     * must be refused. Like its identity, this must never come from gossip. Called often, so it must be fast.
+     */
+    default boolean authenticatesMessages(String peer) {
+        return false;
+    }
+
+    /** Returns a number that changes whenever another method may have a different result for a peer. */
     long revision();
 
     /**
      * Returns a proof that this node has signed a transcript, or an empty array if it cannot sign.
      *
-     * @param transcript a digest of both nodes' names and boot IDs, the ID of the cluster key, and the key shares
+     * @param transcript a digest of both nodes' names, and of a status or the messages of a key exchange
      */
     byte[] sign(byte[] transcript);
 

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ final class Peers implements Iterable<Peer> {
         Peer forgotten = byName.remove(name);
         if (forgotten != null) {
             highestRemovedSequence = Math.max(highestRemovedSequence, forgotten.sequence());
+            forgotten.channel().reset();
         }
     }
 
@@ -136,8 +138,8 @@ final class Peers implements Iterable<Peer> {
 
     /** Returns the names of the live peers for which a key is refused, because they could not be authenticated. */
     List<String> unauthenticated() {
-        return participating().stream()
-                .filter(Peer::isUnauthenticated)
+        return byName.values().stream()
+                .filter(peer -> peer.isAlive() && peer.isUnauthenticated())
                 .map(Peer::name)
                 .toList();
     }
@@ -146,12 +148,35 @@ final class Peers implements Iterable<Peer> {
         return byName.values().stream().allMatch(peer -> !peer.isAlive() || peer.isSteady(key));
     }
 
-    boolean allOffer(KeyId key) {
-        return participating().stream().allMatch(peer -> peer.offered(key) != null);
+    long countAlive() {
+        return byName.values().stream().filter(Peer::isAlive).count();
     }
 
-    boolean maySendWith(KeyId key) {
-        return participating().stream().anyMatch(peer -> peer.maySendWith(key));
+    /** Returns whether a step must wait: for any lagging peer or, once it is overdue, for more than half of the peers. */
+    boolean isHeldUp(Predicate<Peer> isLagging, boolean isOverdue) {
+        Collection<Peer> all = participating();
+        return all.stream().filter(isLagging).count() > (isOverdue ? all.size() / 2 : 0);
+    }
+
+    /** Returns whether traffic to or from any live peer is encrypted with a key. */
+    boolean isInUse(KeyId key) {
+        return participating().stream().anyMatch(peer -> peer.sendingKey(key) || peer.canSendWith(key));
+    }
+
+    /** Returns whether a key is needed for a peer whose packets keep arriving although gossip has lost it. */
+    boolean isUsedByFailedPeer(KeyId key) {
+        return byName.values().stream()
+                .anyMatch(peer -> peer.hasSentSinceFailure() && (peer.sendingKey(key) || peer.canSendWith(key)));
+    }
+
+    /** Returns the peers that have reported a rollback of this node, and have no newer key than at that time. */
+    List<Peer> rollbackWitnesses() {
+        return byName.values().stream().filter(Peer::isRollbackWitness).toList();
+    }
+
+    /** Returns whether a live peer needs a later key than the given one, because it has reported a rollback. */
+    boolean needSuccessorOf(KeyId key) {
+        return byName.values().stream().anyMatch(peer -> peer.isAlive() && key.equals(peer.lastSuspectKey()));
     }
 
     /** Returns the peers that have a key newer than all keys in the given key ring. */
@@ -171,7 +196,7 @@ final class Peers implements Iterable<Peer> {
                 || ring.hasSingleKey() && byName.values().stream().allMatch(peer -> peer.canSendWith(newest))) {
             return List.of();
         }
-        boolean isOffered = allOffer(newest);
+        boolean isOffered = !isHeldUp(peer -> peer.offered(newest) == null, false);
         var names = new ArrayList<String>();
         for (Peer peer : participating()) {
             if (isOffered ? !ring.hasSingleKey() && !peer.sendingKey(newest) : peer.offered(newest) == null) {

@@ -100,13 +100,24 @@ public final class RingKey implements AutoCloseable {
      * @param transcript the digest of the exchange
      */
     RingKey mix(byte[] secret, byte[] transcript) {
-        byte[] bytes = copy();
+        return pairKey(secret, copy(), transcript, length());
+    }
+
+    /**
+     * Derives a pair key that has only its ID in common with this key. Any member can supply the bytes of a cluster key,
+     * and could break a {@linkplain #mix mixed} pair key by giving each of its two nodes different ones.
+     */
+    RingKey replace(byte[] secret, byte[] transcript, int length) {
+        return pairKey(secret, new byte[0], transcript, length);
+    }
+
+    private RingKey pairKey(byte[] secret, byte[] bytes, byte[] transcript, int length) {
         try {
             var parameters = HKDFParameterSpec.ofExtract()
                     .addSalt(PAIR_CONTEXT)
                     .addIKM(secret)
                     .addIKM(bytes)
-                    .thenExpand(transcript, bytes.length);
+                    .thenExpand(transcript, length);
             return new RingKey(id, KDF.getInstance("HKDF-SHA256").deriveData(parameters));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not provide HKDF", e);

@@ -8,7 +8,6 @@ import io.dunlin.ipsec.rotation.RotationMessage.Grant;
 import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,10 +31,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each node performs these steps independently, based on each peer's latest status; the leader only generates the
  * key. Any node, including the leader, may therefore fail at any time. A rotation does not wait for dead nodes. A node
- * that recovers fetches the newest key, and cannot send until it receives offers.
+ * that recovers fetches the newest key, and cannot send until it receives offers. No single peer can stop a rotation:
+ * {@code RotationSchedule} limits each wait, {@code KeyFetcher} limits the keys that enter the ring, and in a swarm,
+ * {@code Channels} keeps a peer from speaking for another.
  *
- * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and mix its
- * secret into their associations. The secret is wiped together with the cluster key.
+ * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and derive
+ * their associations from its secret. The secret is wiped together with the cluster key.
  *
  * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
  * milliseconds since the epoch.
@@ -64,7 +65,9 @@ public final class Rotation implements AutoCloseable {
     /** Null if this node takes no part in key exchanges. */
     private final @Nullable KeyExchanges exchanges;
 
-    private final Map<KeyId, Long> unusedSince = new HashMap<>();
+    private final Channels channels;
+    private final KeyFetcher fetcher;
+    private final RotationSchedule schedule;
     private List<Member> members = List.of();
     private KeyRing ring;
     private Associations associations;
@@ -90,9 +93,8 @@ public final class Rotation implements AutoCloseable {
 
     private boolean isStarted;
     private long tickedNanos;
+    private long tickedWallMillis;
     private long leaderEligibleNanos;
-    private boolean isFetching;
-    private long fetchedNanos;
     private boolean isRotationRequested;
     private boolean wantsRotation;
     private long malformed;
@@ -153,9 +155,10 @@ public final class Rotation implements AutoCloseable {
         this.authenticator = authenticator;
         this.pairKeys = new PairKeys(kem != null, authenticator);
         this.peers = new Peers(pairKeys);
-        long retry = config.retry().toNanos();
-        this.exchanges =
-                kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, outlet, retry);
+        this.channels = new Channels(name, authenticator, kem, outlet);
+        this.fetcher = new KeyFetcher(peers, channels, config, random);
+        this.schedule = new RotationSchedule(peers, config, random);
+        this.exchanges = kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
         this.associations = new Associations(
                 new Incarnation(name, marked(boot)), HARD_LIMIT * config.packetLimit(), random.nextInt());
     }
@@ -176,6 +179,13 @@ public final class Rotation implements AutoCloseable {
             }
         }
         peers.setAlive(names);
+        for (Peer peer : peers) {
+            if (!peer.isAlive()) {
+                ring.keys().stream()
+                        .filter(key -> peer.sendingKey(key.id()))
+                        .forEach(key -> peer.watchInbound(associations.inbound(key, peer)));
+            }
+        }
         areAdvertisementsStale = true;
         isTableStale = true;
         publish();
@@ -196,6 +206,7 @@ public final class Rotation implements AutoCloseable {
      */
     public void forget(String peer) {
         peers.remove(peer);
+        fetcher.forget(peer);
         pendingPeers.removeIf(each -> each.name().equals(peer));
         isTableStale = true;
         publish();
@@ -227,8 +238,8 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Processes a message from a member. Malformed messages are counted, and messages from non-members are ignored.
-     * Call {@link #settle} after processing all pending messages; this batches the work when many nodes of a large
+     * Processes a message from a member. Malformed messages are counted, and forged ones and those from non-members are
+     * ignored. Call {@link #settle} after processing all pending messages; this batches the work when many nodes of a large
      * cluster send at once.
      */
     public void receive(String from, byte[] message, long nowNanos) {
@@ -238,18 +249,26 @@ public final class Rotation implements AutoCloseable {
         }
         arePeersSteady = false;
         try {
-            if (exchanges != null && Fragments.isFragment(message)) {
-                if (peer.inbox().add(message)) {
+            Channels.Received received = channels.open(peer, message);
+            if (received == null) {
+                return;
+            }
+            if (exchanges != null && Fragments.isFragment(received.content())) {
+                if (peer.inbox().add(received.content())) {
                     pendingPeers.add(peer);
                 }
                 return;
             }
-            switch (RotationCodec.decode(message)) {
-                case Status status -> applyStatus(peer, status);
+            switch (RotationCodec.decode(received.content())) {
+                case Status status -> applyStatus(peer, status, received);
                 case Fetch() -> sendNewestKey(peer);
                 case Grant(RingKey key, long due) -> {
-                    install(key, due, nowNanos);
-                    pendingPeers.add(peer); // the key exchanges start when this batch is settled
+                    if (fetcher.accept(peer, key.id(), nowNanos)) {
+                        install(key, due, nowNanos);
+                        pendingPeers.add(peer); // the key exchanges start when this batch is settled
+                    } else {
+                        key.close();
+                    }
                 }
             }
         } catch (MalformedMessageException e) {
@@ -262,8 +281,13 @@ public final class Rotation implements AutoCloseable {
         if (pendingPeers.isEmpty()) {
             return;
         }
+        for (Peer peer : pendingPeers) {
+            if (peer.isUrgent() && channels.needsIntroduction(peer)) {
+                sendStatus(peer, refresh(peer), nowNanos);
+            }
+        }
         if (pendingPeers.stream().anyMatch(peer -> ring.isBehind(peer.newest()))) {
-            fetch(nowNanos);
+            fetcher.fetch(ring, nowNanos, tickedWallMillis);
         }
         pendingPeers.addAll(exchangeKeys(false, nowNanos));
         pendingPeers.forEach(this::refresh);
@@ -283,17 +307,27 @@ public final class Rotation implements AutoCloseable {
     public void tick(long nowNanos, long wallMillis) {
         arePeersSteady = false;
         var _ = detectPause(nowNanos);
+        tickedWallMillis = wallMillis;
+        if (KeyFetcher.isAbsurd(ring, wallMillis)) {
+            discardRing(nowNanos);
+        }
         capDueTime(wallMillis);
-        if (isLeader() && shouldRotate(nowNanos, wallMillis)) {
+        if (schedule.isIdle(ring)) {
+            fetcher.onIdle();
+        }
+        if (shouldRotate(nowNanos, wallMillis)) {
             generateKey(wallMillis, nowNanos);
         }
-        fetch(nowNanos);
+        fetcher.fetch(ring, nowNanos, wallMillis);
         detectNewIdentities();
         exchangeKeys(true, nowNanos).forEach(this::refresh);
-        promote();
-        retire(nowNanos);
+        KeyId next = schedule.nextCurrent(ring, nowNanos);
+        if (next != null) {
+            change(ring.promote(next));
+        }
+        schedule.expired(ring, nowNanos).forEach(key -> retire(key, nowNanos));
         associations.wipe(nowNanos, config.grace().toNanos());
-        boolean desired = isRotationRequested || isNearlyExhausted();
+        boolean desired = isRotationRequested || needsNewKey();
         areAdvertisementsStale |= desired != wantsRotation;
         wantsRotation = desired;
         pollRandomPeer(nowNanos);
@@ -345,7 +379,7 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Returns the names of the live peers that are refused a key: their key exchange is invalid, or it lacks a valid
+     * Returns the names of the live peers that are refused a key: their messages are invalid, or lack a valid
      * signature that their {@link PeerIdentity} requires.
      */
     public List<String> unauthenticated() {
@@ -353,9 +387,9 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Returns whether this machine is known to have been restored from a snapshot. A restore is detected when a peer
-     * acknowledges a status message that this node has not sent yet. The caller must then call {@link #beginAnew}
-     * immediately.
+     * Returns whether this machine is known to have been restored from a snapshot. A restore is detected when two peers,
+     * or the only one, acknowledge a status message that this node has not sent yet. The caller must then call
+     * {@link #beginAnew} immediately.
      */
     public boolean isSetBack() {
         return isSetBack;
@@ -376,6 +410,7 @@ public final class Rotation implements AutoCloseable {
         associations.retireAll(0);
         associations.wipe(0, 0);
         pairKeys.retireAll();
+        peers.forEach(peer -> peer.channel().reset());
         ring.close();
     }
 
@@ -386,19 +421,15 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Returns whether to generate a new key. Always false while a rotation is in progress, or if this node may have
-     * missed a newer key.
+     * Returns whether to generate a new key. That is the leader's task, once it is sure that it has not missed a newer
+     * key. If no key arrives for a long time, any node does it.
      */
     private boolean shouldRotate(long nowNanos, long wallMillis) {
         boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllReported();
-        if (nowNanos - leaderEligibleNanos < 0 && !isFirst || !ring.isEmpty() && !ring.hasSingleKey()) {
-            return false;
-        }
-        if (!peers.areInSyncWith(ring)) {
-            return false;
-        }
-        boolean isDesired = wantsRotation || peers.wantRotation(ring);
-        return ring.isEmpty() || isDesired || wallMillis >= ring.dueMillis();
+        boolean isWanted = (nowNanos - leaderEligibleNanos >= 0 || isFirst)
+                && schedule.isIdle(ring)
+                && (ring.isEmpty() || wantsRotation || wallMillis >= ring.dueMillis() || peers.wantRotation(ring));
+        return schedule.isLeaderOverdue(isWanted, nowNanos) || isWanted && isLeader() && peers.areInSyncWith(ring);
     }
 
     private void generateKey(long wallMillis, long nowNanos) {
@@ -412,14 +443,18 @@ public final class Rotation implements AutoCloseable {
     }
 
     private void install(RingKey key, long due, long nowNanos) {
-        if (!ring.isBehind(key.id()) || ring.isFull()) {
+        boolean isNewer = ring.isBehind(key.id());
+        KeyId dispensable = isNewer && ring.isFull() ? schedule.dispensable(ring) : null;
+        if (dispensable != null) {
+            retire(dispensable, nowNanos);
+        }
+        if (!isNewer || ring.isFull()) {
             key.close();
             return;
         }
         change(ring.with(key, due));
         isRotationRequested = false;
         wantsRotation = false;
-        isFetching = false;
         refreshAll();
         publish();
         sendDueStatuses(nowNanos);
@@ -439,40 +474,30 @@ public final class Rotation implements AutoCloseable {
         long revision = authenticator.revision();
         if (revision != identityRevision) {
             identityRevision = revision;
+            for (Peer peer : peers) {
+                if (peer.isParticipating() && channels.isRequired(peer) && !channels.isEstablished(peer)) {
+                    peer.requestAck(); // The signed status and its answer establish the message key.
+                }
+            }
             areAdvertisementsStale = true;
             isTableStale = true;
         }
     }
 
-    private void promote() {
-        KeyId latest = null;
-        for (RingKey key : ring.keys()) {
-            if (!key.id().equals(ring.current()) && peers.allOffer(key.id())) {
-                latest = key.id();
-            }
-        }
-        KeyId current = ring.current();
-        if (latest != null && current != null && latest.isAfter(current)) {
-            change(ring.promote(latest));
-        }
+    private void retire(KeyId key, long nowNanos) {
+        schedule.forget(key);
+        associations.retire(key, nowNanos);
+        pairKeys.retire(key);
+        change(ring.retire(key));
     }
 
-    private void retire(long nowNanos) {
-        for (RingKey key : ring.keys()) {
-            KeyId current = ring.current();
-            if (current == null || !current.isAfter(key.id())) {
-                return;
-            }
-            if (peers.maySendWith(key.id())) {
-                unusedSince.remove(key.id());
-            } else if (nowNanos - unusedSince.computeIfAbsent(key.id(), _ -> nowNanos)
-                    >= config.grace().toNanos()) {
-                unusedSince.remove(key.id());
-                associations.retire(key.id(), nowNanos);
-                pairKeys.retire(key.id());
-                change(ring.retire(key.id()));
-            }
-        }
+    /** Starts over without keys. The new boot ID keeps nonces unique if a key of the discarded ring is fetched again. */
+    private void discardRing(long nowNanos) {
+        KeyRing discarded = ring;
+        discarded.keys().forEach(key -> schedule.forget(key.id()));
+        change(KeyRing.EMPTY);
+        beginAnew(BootId.random(random), nowNanos);
+        discarded.close();
     }
 
     private void change(KeyRing next) {
@@ -524,6 +549,11 @@ public final class Rotation implements AutoCloseable {
         }
     }
 
+    private boolean needsNewKey() {
+        KeyId newest = ring.newest();
+        return isNearlyExhausted() || newest != null && peers.needSuccessorOf(newest);
+    }
+
     private boolean isNearlyExhausted() {
         for (OutboundSa sa : table.outbound().values()) {
             if (sa.used() >= config.packetLimit()) {
@@ -536,13 +566,25 @@ public final class Rotation implements AutoCloseable {
 
     // ------------------------------------------------------------------ messages
 
-    private void applyStatus(Peer peer, Status status) {
+    private void applyStatus(Peer peer, Status status, Channels.Received received) throws MalformedMessageException {
         BootId own = associations.self().boot();
-        isSetBack |= peer.acknowledgesUnsentStatus(status, own);
+        if (peer.acknowledgesUnsentStatus(status, own)) {
+            onRollbackReported(peer, status);
+        }
+        Incarnation before = peer.incarnation();
         boolean isApplied = peer.apply(status, own);
+        Incarnation after = peer.incarnation();
+        if (after != null && after.boot().equals(status.from())) {
+            byte[] share = received.share();
+            if (share != null) {
+                channels.acceptShare(peer, share);
+            } else if (!received.isAuthentic() && !after.equals(before)) {
+                peer.channel().reset(); // The new run may be of an earlier version.
+            }
+        }
         BootId claimant = peer.unverifiedBootId();
         if (!isApplied && claimant != null && claimant.equals(status.from())) {
-            outlet.send(peer.name(), RotationCodec.encode(peer.challenge(own, claimant)));
+            channels.sendChallenge(peer, peer.challenge(own, claimant), received);
         } else if (isApplied || status.answer()) {
             // reply even to an outdated status message, so that a peer restored from a snapshot can detect the restore
             if (status.answer()) {
@@ -553,25 +595,33 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Requests a newer key from a peer that has one. Each retry picks a random peer, because the previous one may be
-     * unreachable.
+     * One peer's report of a rollback may be false, so it suspends only the traffic to that peer, until a rotation has
+     * replaced every association without loss. The other peers are asked at once, and a second report is believed.
      */
-    private void fetch(long nowNanos) {
-        if (isFetching && nowNanos - fetchedNanos < config.retry().toNanos()) {
+    private void onRollbackReported(Peer witness, Status status) {
+        boolean isNew = !witness.isRollbackWitness();
+        witness.suspectRollback(status, ring);
+        pendingPeers.add(witness);
+        if (!isNew) {
             return;
         }
-        List<Peer> ahead = peers.aheadOf(ring);
-        if (!ahead.isEmpty()) {
-            isFetching = true;
-            fetchedNanos = nowNanos;
-            Peer source = ahead.get(random.nextInt(ahead.size()));
-            outlet.send(source.name(), RotationCodec.encode(new Fetch()));
+        boolean isAuthenticated = false;
+        for (Peer peer : peers) {
+            isAuthenticated |= channels.isRequired(peer);
+            if (peer.isParticipating()) {
+                peer.poll();
+                pendingPeers.add(peer);
+            }
         }
+        // A member can forge a second report in the name of a peer that does not authenticate its messages.
+        List<Peer> witnesses = peers.rollbackWitnesses();
+        long credible = isAuthenticated ? witnesses.stream().filter(channels::isRequired).count() : witnesses.size();
+        isSetBack |= credible > 1 || peers.size() == 1;
     }
 
     private void sendNewestKey(Peer peer) {
         if (!ring.isEmpty()) {
-            outlet.send(peer.name(), RotationCodec.encode(new Grant(ring.keys().getLast(), ring.dueMillis())));
+            channels.send(peer, RotationCodec.encode(new Grant(ring.keys().getLast(), ring.dueMillis())));
         }
     }
 
@@ -608,9 +658,7 @@ public final class Rotation implements AutoCloseable {
     }
 
     private void sendStatus(Peer peer, Peer.Advertisement advertisement, long nowNanos) {
-        outlet.send(
-                peer.name(),
-                RotationCodec.encode(peer.nextStatus(associations.self().boot(), advertisement, nowNanos)));
+        channels.sendStatus(peer, peer.nextStatus(associations.self().boot(), advertisement, nowNanos));
     }
 
     private void publish() {

@@ -31,14 +31,15 @@ final class Eavesdropper implements AutoCloseable {
     /** Reads a message, and returns true so that it is delivered. */
     boolean read(TestCluster.Message message) {
         try {
-            if (Fragments.isFragment(message.bytes())) {
-                ExchangeMessage complete = inbox.add(message.bytes()) ? inbox.peek() : null;
+            byte[] content = KeyForger.content(message.bytes());
+            if (Fragments.isFragment(content)) {
+                ExchangeMessage complete = inbox.add(content) ? inbox.peek() : null;
                 if (complete != null) {
                     exchanges.add(complete);
                 }
                 return true;
             }
-            switch (RotationCodec.decode(message.bytes())) {
+            switch (RotationCodec.decode(content)) {
                 case Status status -> incarnations.add(new Incarnation(message.from(), status.from()));
                 case Grant grant -> keys.add(grant.key());
                 case Fetch() -> {}

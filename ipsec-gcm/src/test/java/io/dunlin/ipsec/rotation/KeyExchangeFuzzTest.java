@@ -61,7 +61,7 @@ class KeyExchangeFuzzTest {
             return !Fragments.isFragment(message.bytes());
         };
         for (String name : List.of("a", "b")) {
-            authority.admit(name, true);
+            authority.admitReleased(name); // Only then can a relay alter the fragments.
             cluster.start(name);
         }
         for (int epoch = 1; epoch <= 3; epoch++) {

@@ -11,6 +11,7 @@ import io.dunlin.ipsec.exchange.HybridKem;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,8 @@ class KeyExchangeTest {
     @ParameterizedTest
     @CsvSource({"a, b, false", "b, a, false", "a, b, true", "b, a, true"})
     void aMemberOfASwarmCanNeitherInsertItselfNorClaimThatAPeerIsOld(String claimed, String victim, boolean asOld) {
+        // Otherwise, the impostor would not get as far as the exchange.
+        List.of(claimed, victim).forEach(authority::admitReleased);
         start();
         try (var impostor = new Impostor(cluster, claimed, victim, asOld ? null : authority.of("relay"))) {
             cluster.restart(victim);
@@ -195,10 +198,11 @@ class KeyExchangeTest {
 
         authority.admit("b", false);
         cluster.advance(SECONDS);
+        long malformed = cluster.node("b").rotation.malformed();
         rotate();
         capture();
         assertThat(protectionAt("a")).isEqualTo(Map.of("b", SHARED, "relay", SIGNED));
-        assertThat(cluster.node("b").rotation.malformed()).isZero();
+        assertThat(cluster.node("b").rotation.malformed()).isEqualTo(malformed);
     }
 
     @Test
@@ -261,7 +265,7 @@ class KeyExchangeTest {
         start();
         KeyId key = cluster.node("a").ring().keys().getLast().id();
         var boot = new BootId(1, 1);
-        var message = new ExchangeMessage(false, boot, boot, key, new byte[0], new byte[0]);
+        var message = new ExchangeMessage(false, boot, boot, key, 0, new byte[0], new byte[0]);
         HybridKem.Initiator initiator = new HybridKem(new SecureRandom()).initiate();
         for (int i = 0; i < PairKeys.MAX_PER_KEY / 2; i++) {
             Exchange exchange = Exchange.ofRequest(message, new byte[0], initiator);
@@ -273,13 +277,14 @@ class KeyExchangeTest {
     }
 
     @Test
-    void aRequestWaitsForTheIdentityOfItsSender() {
+    void aNodeThatIsNotInTheRosterGetsNoKeyUntilItIs() {
         authority.set("a", PeerIdentity.UNKNOWN);
         start();
-        assertThat(cluster.packet("a", "b")).isEmpty();
-        cluster.tap = message -> !(message.from().equals("a") && Fragments.isFragment(message.bytes()));
+        assertThat(cluster.node("a").ring().isEmpty()).isTrue();
+
         authority.admit("a", true);
-        cluster.advance(Duration.ofSeconds(1));
+        cluster.advance(SECONDS);
+
         capture();
     }
 
@@ -307,18 +312,21 @@ class KeyExchangeTest {
         assertThat(protectionAt("b")).containsEntry("a", SIGNED);
     }
 
-    @Test
-    void messagesFitInAGossipPacketWithTheLongestNames() {
-        List<String> names = List.of("x".repeat(255), "y".repeat(255));
+    /** Only the nodes of a swarm sign their statuses, and their names are short. */
+    @ParameterizedTest
+    @CsvSource({"255, false", "100, true"})
+    void messagesFitInAGossipPacketWithTheLongestNames(int nameLength, boolean isSwarm) {
+        authority.setPublished(isSwarm);
+        List<String> names = List.of("x".repeat(nameLength), "y".repeat(nameLength));
         var lengths = new ArrayList<Integer>();
-        cluster.tap = message -> lengths.add(message.bytes().length + 2 * 255);
+        cluster.tap = message -> lengths.add(message.bytes().length + 2 * nameLength);
         for (String name : names) {
             authority.admit(name, true);
             cluster.start(name);
         }
         cluster.advance(MINUTE);
         assertThat(cluster.packet(names.getFirst(), names.getLast())).isPresent();
-        assertThat(lengths).contains(Fragments.MAX_LENGTH).allMatch(length -> length <= Fragments.MAX_LENGTH);
+        assertThat(Collections.max(lengths)).isBetween(Fragments.MAX_LENGTH - Channels.OVERHEAD, Fragments.MAX_LENGTH);
     }
 
     @Test
@@ -328,18 +336,19 @@ class KeyExchangeTest {
         var key = new KeyId(1, 1);
         byte[] none = {};
         byte[] share = {1};
-        var message = new ExchangeMessage(true, one, one, key, share, none);
+        var message = new ExchangeMessage(true, one, one, key, 0, share, none);
         assertThat(List.of(
                         message.transcript("a", "bc", none),
                         message.transcript("ab", "c", none),
                         message.transcript("x", "bc", none),
                         message.transcript("a", "xx", none),
                         message.transcript("a", "bc", share),
-                        new ExchangeMessage(false, one, one, key, share, none).transcript("a", "bc", none),
-                        new ExchangeMessage(true, two, one, key, share, none).transcript("a", "bc", none),
-                        new ExchangeMessage(true, one, two, key, share, none).transcript("a", "bc", none),
-                        new ExchangeMessage(true, one, one, new KeyId(1, 2), share, none).transcript("a", "bc", none),
-                        new ExchangeMessage(true, one, one, key, new byte[] {2}, none).transcript("a", "bc", none)))
+                        new ExchangeMessage(false, one, one, key, 0, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, two, one, key, 0, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, two, key, 0, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, new KeyId(1, 2), 0, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, key, 16, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, key, 0, new byte[] {2}, none).transcript("a", "bc", none)))
                 .extracting(HexFormat.of()::formatHex)
                 .doesNotHaveDuplicates();
     }

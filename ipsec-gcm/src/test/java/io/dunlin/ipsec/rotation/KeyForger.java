@@ -103,13 +103,10 @@ final class KeyForger implements AutoCloseable {
         if (recorded.size() > MAX_RECORDED) {
             recorded.remove(random.nextInt(recorded.size()));
         }
-        byte[] content = message;
         if (message[0] == AUTHENTICATED && message[1] == 1) {
             shares.put(from, Arrays.copyOfRange(message, 2, 2 + SHARE));
-            content = Arrays.copyOfRange(message, SIGNED_HEADER, message.length);
-        } else if (message[0] == AUTHENTICATED) {
-            content = Arrays.copyOfRange(message, 2, message.length - TAG);
         }
+        byte[] content = content(message);
         KeyId promised = announced.get(from);
         if (content[0] == PLAIN && content[1] == 1) {
             statuses.put(List.of(from, to), readStatus(content));
@@ -121,6 +118,16 @@ final class KeyForger implements AutoCloseable {
                 each.rotation.receive(from, message, nowNanos);
             }
         }
+    }
+
+    /** Returns a genuine message without its proof or tag. */
+    static byte[] content(byte[] message) {
+        if (message[0] != AUTHENTICATED) {
+            return message;
+        }
+        return message[1] == 1
+                ? Arrays.copyOfRange(message, SIGNED_HEADER, SIGNED_HEADER + (message[SIGNED_HEADER - 1] & 0xff))
+                : Arrays.copyOfRange(message, 2, message.length - TAG);
     }
 
     /** Makes one round of attacks. Call it about once per second. */

@@ -47,7 +47,7 @@ class KeyRingPropertyTest {
                     current = isAllowed ? id : current;
                 }
                 default -> {
-                    boolean isAllowed = model.contains(id) && current != null && current.isAfter(id);
+                    boolean isAllowed = model.contains(id) && !id.equals(current);
                     RingKey key = ring.key(id);
                     ring = attempt(isAllowed, before, () -> before.retire(id));
                     if (isAllowed) {

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Stands in for a swarm's managers and certificates. A proof is the signer's ID and the transcript, padded to the
@@ -15,6 +17,7 @@ final class TestAuthority {
     private static final int PROOF_LENGTH = 560;
 
     private final Map<String, PeerIdentity> identities = new HashMap<>();
+    private final Set<String> released = new HashSet<>();
     private boolean isPublished = true;
     private long revision;
 
@@ -22,8 +25,15 @@ final class TestAuthority {
         set(name, new PeerIdentity(idOf(name), mustSign));
     }
 
+    /** Lists a node as version 0.3.0, which signs its key exchanges but no other message. */
+    void admitReleased(String name) {
+        admit(name, true);
+        released.add(name);
+    }
+
     void set(String name, PeerIdentity identity) {
         identities.put(name, identity);
+        released.remove(name);
         revision++;
     }
 
@@ -50,6 +60,11 @@ final class TestAuthority {
             @Override
             public PeerIdentity identity(String peer) {
                 return isPublished ? identities.getOrDefault(peer, PeerIdentity.UNKNOWN) : PeerIdentity.ANONYMOUS;
+            }
+
+            @Override
+            public boolean authenticatesMessages(String peer) {
+                return identity(peer).mustSign() && !released.contains(peer);
             }
 
             @Override
