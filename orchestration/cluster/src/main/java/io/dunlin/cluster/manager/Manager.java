@@ -440,7 +440,7 @@ public final class Manager implements ClusterStore, Closeable {
     private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
         return view.name().isEmpty()
                 ? List.of(AesGcmCipher.newKey(setup.host().random()))
-                : roots.gossipKeys(view.removals());
+                : roots.gossipKeys(view);
     }
 
     @Override
