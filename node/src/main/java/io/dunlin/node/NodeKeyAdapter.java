@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.ipsec.rotation.PeerIdentity;
@@ -11,6 +12,7 @@ import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,11 +55,13 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     public List<Row> nodes() {
         return managers == null
                 ? member.nodes()
-                : member.nodes().stream()
-                        .filter(row -> !managers.isRemoved(row.owner()))
-                        // A node that cannot be authenticated would hold up every rotation.
-                        .filter(row -> !authenticator.identity(row.owner()).equals(PeerIdentity.UNKNOWN))
-                        .toList();
+                : member.nodes().stream().filter(row -> !isExcluded(row.owner())).toList();
+    }
+
+    /** Returns whether the managers have removed a node, or do not know it. */
+    private boolean isExcluded(String name) {
+        return managers != null
+                && (managers.isRemoved(name) || authenticator.identity(name).equals(PeerIdentity.UNKNOWN));
     }
 
     @Override
@@ -86,7 +90,8 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
 
     @Override
     public boolean hasDeparted(String name) {
-        return member.hasDeparted(name) || managers != null && managers.isRemoved(name);
+        // Gossip drops a failed member after half a minute, but its routes are kept for much longer.
+        return isExcluded(name) || member.hasDeparted(name) && (member.hasLeft(name) || vtepOf(name) == null);
     }
 
     @Override
@@ -104,6 +109,12 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     @Override
     public void installGossipKeys(List<byte[]> newestFirst) {
         member.installKeys(newestFirst);
+    }
+
+    @Override
+    public List<? extends SecretKey> managerKeys() {
+        KeyRing configured = member.config().keyRing();
+        return managers == null || configured == null ? List.of() : configured.keys();
     }
 
     @Override

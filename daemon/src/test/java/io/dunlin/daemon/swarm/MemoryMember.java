@@ -52,7 +52,7 @@ final class MemoryMember implements Closeable {
             throws IOException {
         this.host = host;
         part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmAddresses.PORT), role);
-        gossip = SwarmGossip.of(part);
+        gossip = SwarmGossip.of(part, host);
         NodeConfig config = SwarmSettings.complete(
                 NodeConfig.named(name).dataPath(address),
                 part,

@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +76,8 @@ public final class ClusterKeys {
         boolean knowsAllNodes();
 
         /**
-         * Returns whether a member has left the cluster or has been removed from the member list, and is therefore not
-         * expected to return soon.
+         * Returns whether a node has left the cluster, is not or no longer part of the swarm, or has been failed for so
+         * long that its routes have expired. Until then, the data path to a failed node may still work.
          */
         boolean hasDeparted(String name);
 
@@ -99,6 +99,9 @@ public final class ClusterKeys {
          * have it.
          */
         void installGossipKeys(List<byte[]> newestFirst);
+
+        /** Returns the gossip keys from the swarm's managers, the current one first. It is empty outside a swarm. */
+        List<? extends SecretKey> managerKeys();
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
         long encryptedWithGossipKey();
@@ -128,6 +131,7 @@ public final class ClusterKeys {
     private final Set<String> absent = new HashSet<>();
 
     private final VtepAssociations vteps;
+    private final GossipKeys gossipKeys;
     private List<Row> nodeRows = List.of();
     private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
@@ -172,6 +176,7 @@ public final class ClusterKeys {
         this.refusals = new RefusedPeers(name);
         this.ticks = new TickSchedule(config.rotation().pause(), nanoClock.getAsLong());
         this.vteps = new VtepAssociations(name, node);
+        this.gossipKeys = new GossipKeys(node);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
             FileWarning.warnIfForeignOwner(
@@ -208,7 +213,7 @@ public final class ClusterKeys {
     }
 
     public void start() {
-        installGossipKeys(rotation.ring()); // install the keys that were loaded from the key ring file
+        gossipKeys.install(rotation.ring()); // install the keys that were loaded from the key ring file
         agent.repeat(this::pollInterval, this::poll);
     }
 
@@ -226,6 +231,9 @@ public final class ClusterKeys {
     }
 
     private void poll() {
+        if (gossipKeys.areStale()) {
+            gossipKeys.install(rotation.ring());
+        }
         detectRollback();
         long now = nanoClock.getAsLong();
         if (rotation.detectPause(now) || ticks.isDue(now, members.size(), this::hasPendingWork)) {
@@ -420,12 +428,6 @@ public final class ClusterKeys {
         }
     }
 
-    private void installGossipKeys(KeyRing ring) {
-        List<byte[]> keys = ring.derived(GOSSIP);
-        node.installGossipKeys(keys);
-        keys.forEach(key -> Arrays.fill(key, (byte) 0));
-    }
-
     /**
      * Performs the I/O that the key rotation protocol requests: sending messages, storing the key ring and installing
      * security associations.
@@ -438,7 +440,10 @@ public final class ClusterKeys {
 
         @Override
         public void store(KeyRing ring) {
-            installGossipKeys(ring);
+            if (ring.isEmpty()) {
+                LOG.warn("node {}: discarding the key ring: its epoch is impossibly high, so a member has forged a key", name);
+            }
+            gossipKeys.install(ring);
             saveRing(ring);
         }
 

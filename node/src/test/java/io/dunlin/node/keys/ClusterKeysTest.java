@@ -33,6 +33,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,7 @@ class ClusterKeysTest {
         String reported = "";
         int refusals;
         List<String> gossipKeys = List.of();
+        List<SecretKey> managerKeys = List.of();
         long sealedByGossipKey;
         boolean refuses;
 
@@ -148,6 +151,11 @@ class ClusterKeysTest {
                     .map(key -> HexFormat.of().formatHex(key))
                     .toList();
             sealedByGossipKey = 0;
+        }
+
+        @Override
+        public List<SecretKey> managerKeys() {
+            return managerKeys;
         }
 
         @Override
@@ -405,6 +413,23 @@ class ClusterKeysTest {
         for (TestNode each : nodes.values()) {
             assertThat(each.gossipKeys).as(each.name).containsExactly(second).doesNotContain(first);
         }
+    }
+
+    @Test
+    void inASwarmAGossipKeyEndsWithTheManagersKeyThatItWasMixedWith() throws IOException {
+        start("a", "b");
+        List<String> ofTheRingAlone = node("a").gossipKeys;
+        SecretKey previous = new SecretKeySpec(HexFormat.of().parseHex("01".repeat(32)), "AES");
+        SecretKey current = new SecretKeySpec(HexFormat.of().parseHex("02".repeat(32)), "AES");
+
+        node("a").managerKeys = List.of(current, previous);
+        node("b").managerKeys = List.of(previous);
+        pass(TICK);
+        assertThat(node("a").gossipKeys).hasSize(2).endsWith(node("b").gossipKeys.getFirst()).doesNotContainAnyElementsOf(ofTheRingAlone);
+
+        node("a").managerKeys = List.of(current);
+        pass(TICK);
+        assertThat(node("a").gossipKeys).hasSize(1).doesNotContainAnyElementsOf(node("b").gossipKeys);
     }
 
     @Test

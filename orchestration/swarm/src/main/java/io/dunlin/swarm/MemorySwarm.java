@@ -122,7 +122,7 @@ public final class MemorySwarm implements AutoCloseable {
         if (members.isEmpty()) {
             Ingress.create(part.requireManager(), host);
         }
-        SwarmGossip gossip = SwarmGossip.of(part);
+        SwarmGossip gossip = SwarmGossip.of(part, host);
         GossipConfig settings =
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);

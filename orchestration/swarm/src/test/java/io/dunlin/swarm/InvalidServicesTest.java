@@ -111,7 +111,7 @@ class InvalidServicesTest {
     void start() throws IOException {
         part = new MemoryManagers(host, IpamConfig.defaults(), 4000)
                 .join("m", new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 2377), Role.MANAGER);
-        gossip = SwarmGossip.of(part);
+        gossip = SwarmGossip.of(part, host);
         node = OverlayNode.start(
                 SwarmSettings.complete(NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
                 NodeOptions.DEFAULT,

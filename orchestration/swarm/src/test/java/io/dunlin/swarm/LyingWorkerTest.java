@@ -135,7 +135,7 @@ class LyingWorkerTest {
                 JoinToken.parse(token),
                 List.of(new InetSocketAddress(MANAGER, SwarmConfig.MANAGER_PORT))));
         var _ = membership.await(_ -> true, Duration.ofMinutes(1));
-        GossipConfig gossip = keep(SwarmGossip.of(membership))
+        GossipConfig gossip = keep(SwarmGossip.of(membership, host))
                 .config(config.advertisedAddress(), config.advertisedAddress())
                 .seeds(List.of(new HostPort(seed, GossipConfig.DEFAULT_PORT)));
         var real = new SwarmManagers(membership, host);

@@ -56,7 +56,7 @@ class SwarmRevisionsTest {
     void start() throws IOException {
         member = new MemoryManagers(host, IpamConfig.defaults(), 4789)
                 .join("m", new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 2377), Role.MANAGER);
-        gossip = SwarmGossip.of(member);
+        gossip = SwarmGossip.of(member, host);
         node = OverlayNode.start(
                 SwarmSettings.complete(
                         NodeConfig.named("m").dataPath(ADDRESS), member, gossip.config(ADDRESS, ADDRESS)),

@@ -7,11 +7,13 @@ import io.dunlin.cluster.raft.ManagerFiles;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeKeys;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.NodeView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,13 +197,21 @@ final class RootCaStore {
     /**
      * Returns the gossip keys, primary key first. During a CA rotation, the keys derived from the next root CA are
      * included, so that nodes have them before that CA becomes active.
+     *
+     * <p>Once a node has been removed, each key is followed by its predecessor, which that node knows. When the rotations
+     * after the removal are over, a second copy of the key takes that place, so a key's position always tells its role.
      */
-    synchronized List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
-        var keys = new ArrayList<>(active.gossipKeys(removals));
+    synchronized List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
+        var keys = new ArrayList<>(gossipKeys(active, view));
         Optional<RootCa> next = next();
         if (next.isPresent()) {
-            keys.addAll(next.get().gossipKeys(removals));
+            keys.addAll(gossipKeys(next.get(), view));
         }
         return keys;
+    }
+
+    private static List<byte[]> gossipKeys(RootCa root, NodeView view) throws GeneralSecurityException {
+        List<byte[]> keys = root.gossipKeys(view.removals());
+        return view.keysDueMillis() == Long.MAX_VALUE ? Collections.nCopies(keys.size(), keys.getFirst()) : keys;
     }
 }

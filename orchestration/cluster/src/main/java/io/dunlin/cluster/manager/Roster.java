@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
  * shard:  false, digest (16)        │ or: true, list of entries
  * entry:  name, ID, signs (1)
  * </pre>
+ *
+ * <p>The entry of a node that authenticates all its key messages is preceded by one with the same name and an empty ID.
+ * Version 0.3.0 keeps only the last entry of a name, so all versions can share one encoding and its digests.
  *
  * <p>Like {@link NetworkAllocations}, it is split into about √n shards. A node reports the digest of its whole
  * roster. If that is a recent version, it receives only the shards that differ, and otherwise all of them.
@@ -48,6 +52,7 @@ public final class Roster {
     private final List<Version> history;
 
     private final Map<String, Entry> byName = new HashMap<>();
+    private final Set<String> authenticating = new HashSet<>();
 
     /**
      * One node.
@@ -92,12 +97,33 @@ public final class Roster {
         this.shards = List.copyOf(shards);
         this.digest =
                 hash(new ByteWriter().string("roster").list(shards, (out, shard) -> Digest.write(out, shard.digest())));
-        shards.forEach(shard -> shard.entries().forEach(entry -> byName.put(entry.name(), entry)));
+        for (Shard shard : shards) {
+            for (Entry entry : shard.entries()) {
+                if (entry.id().isEmpty()) {
+                    authenticating.add(entry.name());
+                } else {
+                    byName.put(entry.name(), entry);
+                }
+            }
+        }
     }
 
     /** Returns the node with the given unique name, or empty if the swarm has none. */
     public Optional<Entry> find(String name) {
         return Optional.ofNullable(byName.get(name));
+    }
+
+    /** Returns whether the named node has told the managers that it authenticates all its key messages. */
+    public boolean authenticatesMessages(String name) {
+        return authenticating.contains(name);
+    }
+
+    private static boolean authenticates(NodeEntry node) {
+        return node.level() >= ClusterState.VERIFIED_LEVEL;
+    }
+
+    private boolean lists(NodeEntry node) {
+        return Entry.of(node).equals(byName.get(node.name())) && authenticates(node) == authenticatesMessages(node.name());
     }
 
     boolean isLarge() {
@@ -107,14 +133,18 @@ public final class Roster {
     /** Returns the roster of the given nodes, which are sorted by ID. Returns this roster if nothing has changed. */
     Roster update(Collection<NodeEntry> nodes) {
         if (nodes.size() == byName.size()
-                && nodes.stream().allMatch(node -> Entry.of(node).equals(byName.get(node.name())))) {
+                && nodes.stream().allMatch(this::lists)) {
             return this;
         }
         int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(nodes.size())));
         List<List<Entry>> parts =
                 Stream.<List<Entry>>generate(ArrayList::new).limit(count).toList();
         for (NodeEntry node : nodes) {
-            parts.get(Math.floorMod(node.id().hashCode(), count)).add(Entry.of(node));
+            List<Entry> part = parts.get(Math.floorMod(node.id().hashCode(), count));
+            if (authenticates(node)) {
+                part.add(new Entry(node.name(), "", true));
+            }
+            part.add(Entry.of(node));
         }
         var current = new Version(digest, shards.stream().map(Shard::digest).toList());
         return new Roster(

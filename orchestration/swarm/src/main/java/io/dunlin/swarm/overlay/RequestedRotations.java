@@ -12,14 +12,15 @@ import java.util.Optional;
 
 /**
  * Starts the key rotations that the cluster state requests, such as after a node's removal. Each is repeated once,
- * because a node that has not yet learned of the removal may give the first new key to the removed node.
+ * because a node that has not yet learned of the removal may give the first new key to the removed node. With the
+ * second one, the managers stop distributing the previous gossip key.
  *
  * <p>The due time is in the Raft state, so it survives a leader change. A new leader may rotate once more than
  * necessary, which is harmless. Not thread-safe.
  */
 final class RequestedRotations {
     /** The time until the second rotation. It exceeds a long poll's timeout, and the retry that follows it. */
-    private static final Duration REPEAT_DELAY = Duration.ofMinutes(1);
+    static final Duration REPEAT_DELAY = Duration.ofMinutes(1);
 
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Authenticates key exchanges with the nodes' certificates and the managers' {@link Roster}. It uses only what the node
+ * Authenticates key messages and exchanges with the nodes' certificates and the managers' {@link Roster}. It uses only what the node
  * has stored, so it works without a manager. There is no roster while a manager runs version 0.2.0; this node then signs
  * its own exchanges, but requires no signatures. Thread-safe.
  */
@@ -43,6 +43,11 @@ final class SwarmAuthenticator implements PeerAuthenticator {
                         .map(node -> new PeerIdentity(node.id(), node.signs()))
                         .orElse(PeerIdentity.UNKNOWN))
                 .orElse(PeerIdentity.ANONYMOUS);
+    }
+
+    @Override
+    public boolean authenticatesMessages(String peer) {
+        return roster().filter(roster -> roster.authenticatesMessages(peer)).isPresent();
     }
 
     @Override

@@ -2,53 +2,36 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Provides the gossip configuration of a swarm node. The managers supply the gossip key and act as seeds. The key is
- * rotated whenever a node is removed.
+ * rotated whenever a node is removed, and the previous one is retired a minute later.
  */
 public final class SwarmGossip implements AutoCloseable {
     private final ClusterMember membership;
-    private final KeyRing keys;
-    private final Consumer<Assignments> listener = this::onAssignments;
+    private final ManagedGossipKeys keys;
+    private final Consumer<Assignments> listener;
 
-    private SwarmGossip(ClusterMember membership, KeyRing keys) {
+    private SwarmGossip(ClusterMember membership, ManagedGossipKeys keys) {
         this.membership = membership;
         this.keys = keys;
+        this.listener = next -> keys.update(next.view().removals(), next.gossipKeys());
     }
 
     /** Starts tracking the gossip keys. The node must already have received its assignments. */
-    public static SwarmGossip of(ClusterMember membership) {
-        List<byte[]> currentKeys = membership.assignments().orElseThrow().gossipKeys();
-        var gossip = new SwarmGossip(
-                membership,
-                KeyRing.of(
-                        currentKeys.getFirst(),
-                        currentKeys.subList(1, currentKeys.size()).toArray(byte[][]::new)));
+    public static SwarmGossip of(ClusterMember membership, Host host) {
+        Assignments first = membership.assignments().orElseThrow();
+        var gossip = new SwarmGossip(membership, new ManagedGossipKeys(first.view().removals(), first.gossipKeys(), host));
         membership.addListener(gossip.listener);
         return gossip;
-    }
-
-    private void onAssignments(Assignments assignments) {
-        List<byte[]> currentKeys = assignments.gossipKeys();
-        currentKeys.reversed().forEach(keys::install);
-        var _ = keys.use(currentKeys.getFirst());
-        for (KeyRing.Key each : keys.keys()) {
-            byte[] key = each.getEncoded();
-            if (key != null && currentKeys.stream().noneMatch(other -> Arrays.equals(other, key))) {
-                var _ = keys.remove(key);
-            }
-        }
     }
 
     /**
@@ -64,7 +47,7 @@ public final class SwarmGossip implements AutoCloseable {
         GossipConfig config = GossipConfig.named(assignments.view().name())
                 .label(assignments.view().swarm())
                 .listen(new HostPort(isLocal ? advertise : dataPath, GossipConfig.DEFAULT_PORT).toString())
-                .encrypted(keys)
+                .encrypted(keys.ring())
                 .seeds(membership.managers().stream()
                         .map(InetSocketAddress::getHostString)
                         // A worker can share its address with a manager, which then has the default port.

@@ -138,7 +138,7 @@ class TaskAgentTest {
 
     @BeforeEach
     void startAgent() throws IOException {
-        gossip = SwarmGossip.of(swarm.leader);
+        gossip = SwarmGossip.of(swarm.leader, Host.of(Clock.systemUTC(), new SecureRandom()));
         node = OverlayNode.start(
                 SwarmSettings.complete(
                         NodeConfig.named("a").dataPath(ADDRESS), swarm.leader, gossip.config(ADDRESS, ADDRESS)),
