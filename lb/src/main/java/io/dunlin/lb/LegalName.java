@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import java.util.regex.Pattern;
+
 /**
  * Validates the names of nodes, networks, endpoints, services and backends. Every valid name can be resolved through
  * DNS.
@@ -7,6 +9,9 @@ package io.dunlin.lb;
 public final class LegalName {
     /** The maximum length of a DNS label (RFC 1035 section 2.3.4). */
     private static final int MAX_LENGTH = 63;
+
+    /** No top-level domain is a number or ends in one after a hyphen. Only digits and dots may be an IPv4 address. */
+    private static final Pattern NUMBERED = Pattern.compile("(?![\\d.]+$).+[.-]\\d+");
 
     private LegalName() {}
 
@@ -23,6 +28,14 @@ public final class LegalName {
             }
         }
         return !name.endsWith(".");
+    }
+
+    /**
+     * Returns whether a name could also be that of a host outside the overlay. This applies to {@code localhost}, and to
+     * a name with dots unless it is numbered, like {@code web.1} or {@code host.example.com-4711}.
+     */
+    public static boolean mayBeExternal(String name) {
+        return name.contains(".") ? !NUMBERED.matcher(name).matches() : name.equalsIgnoreCase("localhost");
     }
 
     private static boolean isLetterOrDigit(char c) {

@@ -52,10 +52,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                 if (!current.equals(known)) {
                     known = current;
                     network.peers().all().forEach(peer -> names.remember(peer.name()));
-                    network.services().all().forEach(service -> {
-                        names.remember(service.spec().name());
-                        names.remember("tasks." + service.spec().name());
-                    });
+                    network.services().all().forEach(service -> names.rememberService(service.spec().name()));
                 }
                 endpoint.refusal()
                         .ifPresent(reason -> Console.log(
@@ -76,7 +73,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
 
     @Override
     public String name() {
-        return endpoint.spec().name();
+        return names.forPeers(endpoint.spec().name());
     }
 
     @Override

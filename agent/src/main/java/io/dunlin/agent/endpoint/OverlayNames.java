@@ -1,5 +1,6 @@
 package io.dunlin.agent.endpoint;
 
+import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.LinkedHashSet;
@@ -46,7 +47,7 @@ final class OverlayNames {
         }
         Optional<List<IpAddress>> found = zone.get().flatMap(current -> current.addressesOf(name));
         if (found.isPresent()) {
-            remember(name);
+            add(name);
             return found;
         }
         return isQualified(name) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
@@ -60,14 +61,38 @@ final class OverlayNames {
                         .matches();
     }
 
-    /** Returns the unqualified name of the endpoint or service that has the address. */
+    /** Returns the shortest name that resolves to the endpoint or service with the address. */
     Optional<String> nameOf(IpAddress address) {
         return zone.get()
                 .flatMap(current -> current.nameOf(address))
-                .map(name -> name.substring(0, name.length() - suffix.length()));
+                .map(name -> name.substring(0, name.length() - suffix.length()))
+                .map(this::shortest);
     }
 
+    /** Returns the name under which peers can resolve this JVM's endpoint. */
+    String forPeers(String name) {
+        return LegalName.mayBeExternal(name) ? name + suffix : name;
+    }
+
+    /** Remembers a name that is in use on the overlay. One that a peer has taken from an external host stays the host's. */
     void remember(String name) {
+        add(shortest(name));
+    }
+
+    private String shortest(String name) {
+        boolean isServed = !LegalName.mayBeExternal(name)
+                || zone.get().flatMap(current -> current.addressesOf(name)).isPresent();
+        return isServed ? name : name + suffix;
+    }
+
+    /** Remembers the names of a service. */
+    void rememberService(String name) {
+        String served = shortest(name);
+        add(served);
+        add("tasks." + served);
+    }
+
+    private void add(String name) {
         synchronized (seen) {
             seen.addLast(normalize(name));
             if (seen.size() > MAX_REMEMBERED) {

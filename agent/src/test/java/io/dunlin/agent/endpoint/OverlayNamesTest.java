@@ -2,9 +2,13 @@ package io.dunlin.agent.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.ServiceTable;
+import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,6 +64,39 @@ class OverlayNamesTest {
         zone = Optional.empty();
 
         assertThat(names.lookup("Web")).contains(List.of());
+    }
+
+    @Test
+    void anExternalNameThatAPeerTookStaysTheHostsWhileItRunsAndAfterwards() {
+        String name = "billing.example.com";
+        var vni = new Vni(7);
+        ServiceDirectory directory = ServiceDirectory.of(ServiceTable.empty("me")).with(edit -> {
+            edit.putZone(vni, ZoneSpec.named("backend"));
+            edit.putEndpoint(new NamedEndpoint(vni, name, List.of(ONE)));
+            edit.putEndpoint(new NamedEndpoint(vni, "db.local", List.of(TWO)));
+            edit.setQualifiedOnly(vni, name, true);
+        });
+        zone = Optional.ofNullable(directory.zone(vni.value()));
+        names.remember(name);
+        names.rememberService(name);
+        names.remember("db.local");
+
+        assertThat(names.lookup(name)).isEmpty();
+        assertThat(names.nameOf(ONE)).contains(name + ".backend");
+        assertThat(names.nameOf(TWO)).contains("db.local");
+
+        zone = Optional.empty();
+
+        assertThat(names.lookup(name)).isEmpty();
+        assertThat(names.lookup("tasks." + name)).isEmpty();
+        assertThat(names.lookup(name + ".backend")).contains(List.of());
+        assertThat(names.lookup("db.local")).contains(List.of());
+    }
+
+    @Test
+    void aJvmAdvertisesANameThatItsPeersResolve() {
+        assertThat(names.forPeers("host.example.com")).isEqualTo("host.example.com.backend");
+        assertThat(names.forPeers("host.example.com-4711")).isEqualTo("host.example.com-4711");
     }
 
     @Test

@@ -11,12 +11,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PSet;
 
 /**
  * An immutable snapshot of a node's services together with their DNS zones, so that load balancing and DNS always
@@ -26,6 +30,8 @@ public final class ServiceDirectory {
     private final ServiceTable table;
     private final Map<Integer, Zone> zones;
     private final Map<Integer, Aliases> aliases;
+    private final PSet<Name> qualifiedOnly;
+
     /**
      * The VNIs in ascending order; {@code zoneAt} holds each VNI's DNS zone at the same index. This allows a zone to be
      * found by binary search, without boxing the VNI.
@@ -34,7 +40,15 @@ public final class ServiceDirectory {
 
     private final Zone[] zoneAt;
 
-    private ServiceDirectory(ServiceTable table, Map<Integer, Zone> zones, Map<Integer, Aliases> aliases) {
+    private record Name(Vni network, String name) {
+        Name {
+            name = name.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private ServiceDirectory(
+            ServiceTable table, Map<Integer, Zone> zones, Map<Integer, Aliases> aliases, PSet<Name> qualifiedOnly) {
+        this.qualifiedOnly = qualifiedOnly;
         this.table = table;
         this.aliases = Map.copyOf(aliases);
         this.zones = Map.copyOf(zones);
@@ -44,7 +58,7 @@ public final class ServiceDirectory {
 
     /** Returns a service directory with the given table's services and no DNS zones. */
     public static ServiceDirectory of(ServiceTable table) {
-        return new ServiceDirectory(table, Map.of(), Map.of());
+        return new ServiceDirectory(table, Map.of(), Map.of(), HashTreePSet.empty());
     }
 
     public ServiceTable table() {
@@ -67,18 +81,21 @@ public final class ServiceDirectory {
         var specs = new HashMap<Integer, ZoneSpec>();
         var after = new HashMap<>(zones);
         var aliasesAfter = new HashMap<>(aliases);
+        var qualifiedOnlyAfter = new AtomicReference<>(qualifiedOnly);
         ServiceTable tableAfter = table.with(services -> {
-            var edit = new Edit(services, after, edits, specs, aliasesAfter);
+            var edit = new Edit(services, after, edits, specs, aliasesAfter, qualifiedOnly);
             changes.accept(edit);
             edit.updateAliases();
+            edit.updateUnqualified();
+            qualifiedOnlyAfter.setPlain(edit.qualifiedOnly);
         });
         edits.forEach((vni, edit) -> after.computeIfPresent(vni, (_, _) -> edit.commit()));
         specs.forEach((vni, spec) ->
-                after.put(vni, filled(spec, new Vni(vni), tableAfter, aliasesAfter.getOrDefault(vni, Aliases.NONE))));
-        return new ServiceDirectory(tableAfter, after, aliasesAfter);
+                after.put(vni, filled(spec, new Vni(vni), tableAfter, aliasesAfter.getOrDefault(vni, Aliases.NONE), qualifiedOnlyAfter.getPlain())));
+        return new ServiceDirectory(tableAfter, after, aliasesAfter, qualifiedOnlyAfter.getPlain());
     }
 
-    private static Zone filled(ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases) {
+    private static Zone filled(ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases, Set<Name> qualifiedOnly) {
         return Zone.of(spec).with(edit -> {
             table.forEachService(service -> {
                 if (service.network().equals(network)) {
@@ -99,6 +116,11 @@ public final class ServiceDirectory {
                     edit.putEndpoint(endpoint.name(), endpoint.addresses());
                 }
             });
+            for (Name name : qualifiedOnly) {
+                if (name.network().equals(network)) {
+                    edit.serveUnqualified(name.name(), aliases.byAlias().containsKey(name.name()));
+                }
+            }
         });
     }
 
@@ -114,16 +136,21 @@ public final class ServiceDirectory {
         private final Map<Integer, Aliases> aliases;
 
         /** The aliases whose records must be derived again when all changes have been made. */
-        private final Set<Alias> staleAliases = new HashSet<>();
+        private final Set<Name> staleAliases = new HashSet<>();
 
-        private record Alias(Vni network, String name) {}
+        /** The names whose unqualified records must be added or removed when all changes have been made. */
+        private final Set<Name> staleUnqualified = new HashSet<>();
+
+        private PSet<Name> qualifiedOnly;
 
         private Edit(
                 ServiceTable.Edit services,
                 Map<Integer, Zone> zones,
                 Map<Integer, Zone.Edit> edits,
                 Map<Integer, ZoneSpec> specs,
-                Map<Integer, Aliases> aliases) {
+                Map<Integer, Aliases> aliases,
+                PSet<Name> qualifiedOnly) {
+            this.qualifiedOnly = qualifiedOnly;
             this.aliases = aliases;
             this.services = services;
             this.zones = zones;
@@ -161,6 +188,7 @@ public final class ServiceDirectory {
             services.putService(service, readiness);
             editZoneIfPresent(service.network(), zone -> zone.putService(service, readiness));
             markStale(service.network(), service.name());
+            markWritten(new Name(service.network(), service.name()));
         }
 
         /** Removes a service and its DNS names; see {@link ServiceTable.Edit#removeService}. */
@@ -188,11 +216,12 @@ public final class ServiceDirectory {
         }
 
         private void markStale(Vni network, String service) {
-            aliasesOf(network).dependingOn(service).forEach(name -> staleAliases.add(new Alias(network, name)));
+            aliasesOf(network).dependingOn(service).forEach(name -> staleAliases.add(new Name(network, name)));
         }
 
         private void updateAliases() {
-            for (Alias alias : staleAliases) {
+            for (Name alias : staleAliases) {
+                markWritten(alias);
                 List<Service> called = aliasesOf(alias.network()).servicesCalled(alias.name()).stream()
                         .map(name -> services.service(alias.network(), name))
                         .filter(Objects::nonNull)
@@ -208,12 +237,37 @@ public final class ServiceDirectory {
         public void putEndpoint(NamedEndpoint endpoint) {
             services.putEndpoint(endpoint);
             editZoneIfPresent(endpoint.network(), zone -> zone.putEndpoint(endpoint.name(), endpoint.addresses()));
+            markWritten(new Name(endpoint.network(), endpoint.name()));
         }
 
         /** Removes an endpoint and its DNS names; see {@link ServiceTable.Edit#removeEndpoint}. */
         public void removeEndpoint(Vni network, String endpoint) {
             services.removeEndpoint(network, endpoint);
             editZoneIfPresent(network, zone -> zone.removeEndpoint(endpoint));
+        }
+
+        /**
+         * Sets whether the service and the endpoints with this name, which need not exist yet, resolve only as
+         * {@code NAME.NETWORK}. The name itself is then treated like any external name, unless it is also an alias.
+         */
+        public void setQualifiedOnly(Vni network, String name, boolean isQualifiedOnly) {
+            var key = new Name(network, name);
+            qualifiedOnly = isQualifiedOnly ? qualifiedOnly.plus(key) : qualifiedOnly.minus(key);
+            staleUnqualified.add(key);
+        }
+
+        private void markWritten(Name name) {
+            if (qualifiedOnly.contains(name)) {
+                staleUnqualified.add(name);
+            }
+        }
+
+        private void updateUnqualified() {
+            for (Name name : staleUnqualified) {
+                boolean isServed = !qualifiedOnly.contains(name)
+                        || aliasesOf(name.network()).byAlias().containsKey(name.name());
+                editZoneIfPresent(name.network(), zone -> zone.serveUnqualified(name.name(), isServed));
+            }
         }
 
         private void editZoneIfPresent(Vni network, Consumer<Zone.Edit> change) {

@@ -270,11 +270,30 @@ public final class Zone {
             if (plain.length == 0 || qualified.length == 0) {
                 return;
             }
-            Addresses before = names.get(plain, kind);
+            Addresses before = names.get(qualified, ofNetwork(kind));
             Rotation rotation = before == null ? new Rotation() : before.rotation();
             Addresses after = addresses == null ? null : new Addresses(addresses, rotation);
             names.put(plain, kind, after);
             names.put(qualified, ofNetwork(kind), after);
+        }
+
+        /** Sets whether the current records of a name also resolve without the network's name. */
+        void serveUnqualified(String name, boolean isServed) {
+            serveUnqualified(Kind.SERVICE, name, isServed);
+            serveUnqualified(Kind.TASKS, TASKS + name, isServed);
+            serveUnqualified(Kind.ENDPOINT, name, isServed);
+        }
+
+        private void serveUnqualified(Kind kind, String name, boolean isServed) {
+            Addresses addresses = get(kind, name);
+            if (addresses != null) {
+                names.put(DnsName.toLowerCase(DnsName.encode(name)), kind, isServed ? addresses : null);
+            }
+        }
+
+        /** Reads the qualified record, which exists even if the name is not served without the network's name. */
+        private @Nullable Addresses get(Kind kind, String name) {
+            return names.get(DnsName.toLowerCase(qualified(name)), ofNetwork(kind));
         }
 
         private static Kind ofNetwork(Kind kind) {
@@ -297,7 +316,7 @@ public final class Zone {
          * name.
          */
         private void removeReverse(Kind kind, String name) {
-            Addresses before = names.get(DnsName.toLowerCase(DnsName.encode(name)), kind);
+            Addresses before = get(kind, name);
             if (before != null) {
                 byte[] owner = qualified(name);
                 before.all().forEach(address -> removeReverse(address, owner));
