@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.lb.LegalName;
 import io.dunlin.tcp.sockets.Names;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -26,10 +27,7 @@ record EndpointNames(OverlayNetwork network, String endpoint) implements Names {
             return service;
         }
         return findLocal(host)
-                .or(() -> network.peers().all().stream()
-                        .filter(peer -> peer.name().equalsIgnoreCase(host))
-                        .map(PeerEndpoint::addresses)
-                        .findFirst())
+                .or(() -> findPeer(host))
                 .or(() -> network.remotes().stream()
                         .filter(remote -> remote.spec().name().equalsIgnoreCase(host))
                         .map(remote -> remote.spec().addresses())
@@ -43,6 +41,16 @@ record EndpointNames(OverlayNetwork network, String endpoint) implements Names {
                 .filter(endpoint -> endpoint.spec().name().equalsIgnoreCase(host))
                 .map(endpoint -> endpoint.spec().addresses())
                 .findFirst();
+    }
+
+    /** Only the zone knows whether a peer may have a name that could be external. */
+    private Optional<List<IpAddress>> findPeer(String host) {
+        return LegalName.mayBeExternal(host)
+                ? Optional.empty()
+                : network.peers().all().stream()
+                        .filter(peer -> peer.name().equalsIgnoreCase(host))
+                        .map(PeerEndpoint::addresses)
+                        .findFirst();
     }
 
     private Optional<List<IpAddress>> findInZone(String host) {

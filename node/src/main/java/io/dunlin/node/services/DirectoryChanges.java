@@ -23,6 +23,7 @@ final class DirectoryChanges {
     private final Map<NameInNetwork, @Nullable Service> services = new LinkedHashMap<>();
     private final Map<NameInNetwork, Map<Backend, Readiness>> readiness = new HashMap<>();
     private final Map<NameInNetwork, @Nullable NamedEndpoint> named = new LinkedHashMap<>();
+    private final Map<NameInNetwork, Boolean> qualifiedOnly = new HashMap<>();
 
     DirectoryChanges(ServiceTable current) {
         this.current = current;
@@ -45,8 +46,13 @@ final class DirectoryChanges {
         }
     }
 
+    /** Records the names that start or stop resolving only with the network's name. */
+    void setQualifiedOnly(Map<NameInNetwork, Boolean> names) {
+        qualifiedOnly.putAll(names);
+    }
+
     boolean isEmpty() {
-        return services.isEmpty() && named.isEmpty();
+        return services.isEmpty() && named.isEmpty() && qualifiedOnly.isEmpty();
     }
 
     /** Returns the names of the services that have changed. */
@@ -57,6 +63,7 @@ final class DirectoryChanges {
     void applyTo(ServiceDirectory.Edit edit) {
         putServices(edit);
         putEndpoints(edit);
+        qualifiedOnly.forEach((name, isSet) -> edit.setQualifiedOnly(name.vni(), name.lowerCase(), isSet));
     }
 
     /**

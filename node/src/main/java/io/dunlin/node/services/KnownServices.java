@@ -4,6 +4,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
+import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
@@ -69,6 +70,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Runnable onChanged;
     private final ServiceWatches watches;
     private final RejectionLog refusals;
+    private final PeerNames peerNames;
 
     private final ServiceDefinitions definitions = new ServiceDefinitions();
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
@@ -97,6 +99,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.watches = new ServiceWatches(errors);
         this.served = new ServedNetworks();
         this.self = self;
+        this.peerNames = new PeerNames(self);
         this.nanoClock = nanoClock;
         this.table = new AtomicReference<>(ServiceTable.empty(self));
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
@@ -210,6 +213,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     /** Records a service that this node announces, or removes it if the record is null. */
     public void announce(String key, @Nullable ServiceRecord record) {
+        peerNames.setLocalService(key, record != null);
         changedServices.addAll(
                 definitions.put(self, key, record == null ? null : new Announcement(record, self, false)));
     }
@@ -294,12 +298,14 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
         var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        peerNames.countLocalEndpoint(endpoint.vni(), name, 1);
         entered(claim);
         ownEndpointWatchers.forEach(watcher -> watcher.entered(claim));
     }
 
     public void detached(String owner, String name, EndpointRecord endpoint) {
         var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        peerNames.countLocalEndpoint(endpoint.vni(), name, -1);
         left(claim);
         ownEndpointWatchers.forEach(watcher -> watcher.left(claim));
     }
@@ -354,14 +360,18 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             var reported = new HashMap<Backend, Readiness>();
             Service service = network == null ? null : service(name, network, reported);
             changes.setService(name, service, reported);
+            peerNames.setService(name, service != null);
         }
         for (NameInNetwork name : changedEndpoints) {
             GossipedPeers.Addresses network = networks.get(name.vni());
-            changes.setEndpoint(name, network == null ? null : endpoints.named(name, network));
+            NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
+            changes.setEndpoint(name, endpoint);
+            peerNames.setEndpoint(name, endpoint != null);
             if (network != null) {
                 warnIfShared(name);
             }
         }
+        changes.setQualifiedOnly(peerNames.takeChanges());
         changedServices.clear();
         changedEndpoints.clear();
         endpoints.expireDrainDeadlines();
