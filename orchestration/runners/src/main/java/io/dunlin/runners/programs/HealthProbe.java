@@ -16,6 +16,8 @@ final class HealthProbe {
     /** The time to wait for the end of the output, which a child of the command may keep open. */
     private static final Duration OUTPUT_TIMEOUT = Duration.ofMillis(500);
 
+    private static final Duration REAP_TIMEOUT = Duration.ofMillis(500);
+
     private HealthProbe() {}
 
     /**
@@ -30,6 +32,9 @@ final class HealthProbe {
         boolean hasExited;
         try {
             hasExited = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (!hasExited) {
+                killChildren(process);
+            }
         } finally {
             // The process is killed first, because it may not have created its group yet.
             process.toHandle().destroyForcibly();
@@ -42,6 +47,17 @@ final class HealthProbe {
         String text = output.toString(StandardCharsets.UTF_8);
         int code = process.exitValue();
         return new ProbeResult(code == 0, code != 0 && text.isBlank() ? "exit code " + code : text);
+    }
+
+    /**
+     * Lets {@code nsenter} reap the command that it has forked into a PID namespace. As an orphan, the command would depend
+     * on the host's init process for that, and the task cannot exit while its namespace has a zombie.
+     */
+    private static void killChildren(Process process) throws InterruptedException {
+        if (process.info().command().filter(path -> path.endsWith("/nsenter")).isPresent()) {
+            process.children().forEach(ProcessHandle::destroyForcibly);
+            var _ = process.waitFor(REAP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     private static void read(InputStream input, ByteArrayOutputStream output) {

@@ -1,7 +1,6 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.runners.output.OutputFile;
-import io.dunlin.runners.programs.TaskFiles.Started;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,8 @@ import java.util.Optional;
  *   <li>{@code ip netns exec} enters the network namespace and creates a mount namespace.
  *   <li>{@link #RESTORE_CGROUP_MOUNTS} and {@link #BIND} add mounts to the mount namespace, and {@link #SET_HOSTNAME} names
  *       a new UTS namespace.
- *   <li>{@link #SUPERVISE} keeps running as the parent process and records the exit code.
+ *   <li>{@link #SUPERVISE} keeps running as the parent process and records the exit code. If the task gets a
+ *       {@linkplain PidNamespaces PID namespace}, {@link #SUPERVISE_AS_INIT} does this.
  *   <li>{@code prlimit} sets the resource limits, and {@code setpriv} switches to the task's user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. The script sets the task's environment variables
  *       and executes the program.
@@ -101,8 +101,44 @@ record ProgramLauncher(
             echo $? > "$status.new" && mv "$status.new" "$status"
             """;
 
+    /** The command by which {@link SessionLeader} recognizes a task with a PID namespace. */
+    static final String MOUNT_PROC = "mount -n -t proc -o nosuid,nodev,noexec proc /proc";
+
     /**
-     * Starts the program and its logger process, and records their PIDs in the task's state files.
+     * Like {@link #SUPERVISE}, after {@code unshare --pid}. The subshell is the namespace's init process, which reaps
+     * orphans. The program cannot be that process, because it would then ignore every signal that it does not handle. All
+     * three processes are in one process group. The final command keeps the shell from becoming the subshell.
+     *
+     * <p>Tasks share the host's files, and programs name files after their PID, as the JVM does in {@code /tmp}. The
+     * program therefore gets the number that the outer shell has on the host, which no other task has.
+     */
+    private static final String SUPERVISE_AS_INIT = """
+            status=$1; shift
+            trap : HUP INT QUIT TERM USR1 USR2
+            exec 3>&2 2>/dev/null
+            (
+                trap : HUP INT QUIT TERM USR1 USR2
+                %s 2>&3 || exit 125
+                echo $(($$ - 1)) > /proc/sys/kernel/ns_last_pid
+                (exec "$@" 2>&3 3>&-)
+                echo $? > "$status.new" && mv "$status.new" "$status"
+            )
+            exit $?
+            """.formatted(MOUNT_PROC);
+
+    /**
+     * Changes to a process's directory in {@code /proc}, and verifies its start time there. The working directory keeps
+     * referring to that process even if the PID is reused, so the next command opens only that process's namespaces.
+     */
+    private static final String PIN_PROCESS = """
+            started() { ticks=$1; set -f; set -- ${stat##*) }; [ "${20}" = "$ticks" ]; }
+            { cd "/proc/$1" && read -r stat < stat && started "$2"; } 2>/dev/null ||
+                { echo "the program has exited"; exit 125; }
+            shift 2; exec "$@"
+            """;
+
+    /**
+     * Starts the program and its logger process, and records their identities in the task's state files.
      *
      * @param directory the absolute path of the working directory
      * @return the task's session leader process
@@ -120,8 +156,8 @@ record ProgramLauncher(
         List<Process> both = ProcessBuilder.startPipeline(List.of(program, logger));
         Process leader = both.getFirst();
         try {
-            files.saveLogger(Started.of(both.getLast().toHandle()));
-            files.saveProgram(Started.of(leader.toHandle()));
+            files.saveLogger(ProcessIdentity.of(both.getLast().toHandle()));
+            files.saveProgram(ProcessIdentity.of(leader.toHandle()));
         } catch (IOException e) {
             both.forEach(Process::destroyForcibly);
             throw e;
@@ -133,16 +169,19 @@ record ProgramLauncher(
     /**
      * Starts another command in a running task, with the same cgroups, namespaces, limits and user as its program.
      *
-     * @param leader the PID of the task's session leader
+     * @param leader the task's session leader
      * @return the leader of the command's own session, whose output includes the standard error
      */
-    Process exec(long leader, List<String> command, Map<String, String> environment, Path directory)
+    Process exec(ProcessIdentity leader, boolean hasPidNamespace, List<String> command, Map<String, String> environment, Path directory)
             throws IOException {
         byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
         List<String> commandLine = inSession();
-        commandLine.addAll(
-                List.of(HostCommand.require("nsenter"), "--target", Long.toString(leader), "--net", "--mount"));
-        sandbox.hostname().ifPresent(_ -> commandLine.add("--uts"));
+        commandLine.addAll(shell(PIN_PROCESS, Long.toString(leader.pid()), Long.toString(leader.startTicks())));
+        commandLine.addAll(List.of(HostCommand.require("nsenter"), "--net=ns/net", "--mount=ns/mnt"));
+        sandbox.hostname().ifPresent(_ -> commandLine.add("--uts=ns/uts"));
+        if (hasPidNamespace) {
+            commandLine.add("--pid=ns/pid_for_children");
+        }
         commandLine.add("--");
         commandLine.addAll(asUser(command, directory));
         ProcessBuilder builder = HostCommand.builder(commandLine).redirectErrorStream(true);
@@ -203,7 +242,11 @@ record ProgramLauncher(
             commandLine.addAll(List.of(HostCommand.require("unshare"), "--uts"));
             commandLine.addAll(shell(SET_HOSTNAME, sandbox.hostname().get()));
         }
-        commandLine.addAll(shell(SUPERVISE, files.status().toString()));
+        boolean hasPidNamespace = PidNamespaces.isUsedFor(user);
+        if (hasPidNamespace) {
+            commandLine.addAll(List.of(HostCommand.require("unshare"), "--pid"));
+        }
+        commandLine.addAll(shell(hasPidNamespace ? SUPERVISE_AS_INIT : SUPERVISE, files.status().toString()));
         commandLine.addAll(asUser(command, directory));
         return commandLine;
     }

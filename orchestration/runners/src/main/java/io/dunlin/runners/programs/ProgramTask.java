@@ -30,7 +30,7 @@ final class ProgramTask implements RunningTask {
 
     /** Starts a command inside the task. */
     interface Executor {
-        Process exec(List<String> command) throws IOException;
+        Process exec(List<String> command, boolean hasPidNamespace) throws IOException;
     }
 
     /**
@@ -117,13 +117,16 @@ final class ProgramTask implements RunningTask {
 
     @Override
     public void returnTo(OverlayNetwork network) throws IOException {
-        endpoints.returnTo(network);
+        // The endpoint of an adopted program is placed by its PID, which another process may have by now.
+        if (leader.process().isAlive()) {
+            endpoints.returnTo(network);
+        }
     }
 
     @Override
     public ProbeResult probe(List<String> command, Duration timeout) throws IOException, InterruptedException {
-        leader.awaitNamespaces(timeout);
-        return HealthProbe.await(executor.exec(command), timeout);
+        boolean hasPidNamespace = leader.awaitNamespaces(timeout);
+        return HealthProbe.await(executor.exec(command, hasPidNamespace), timeout);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.WorkloadEndpoints;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
-import io.dunlin.runners.programs.TaskFiles.Started;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
@@ -118,28 +117,34 @@ public record Programs(Path directory) implements TaskRunner {
     @Override
     public Optional<RunningTask> adopt(TaskOrder task) throws IOException {
         TaskFiles files = files(task.id());
-        Optional<Started> started = files.started();
+        Optional<ProcessIdentity> started = files.started();
         if (started.isEmpty()) {
             return Optional.empty();
         }
         Optional<ProcessHandle> process = SessionLeader.find(started.get(), files);
-        if (process.isEmpty()) {
-            int code = files.exitCode(SessionLeader.KILLED_EXIT_CODE);
-            return Optional.of(new ExitedProgram(code, () -> clean(task.id())));
+        if (process.isPresent()) {
+            if (started.get().isLegacy()) {
+                files.saveProgram(ProcessIdentity.of(process.get()));
+            }
+            var endpoints = WorkloadEndpoints.attach(
+                    task.networks(),
+                    EndpointSpec.named(task.name()).pid(process.get().pid()));
+            // If the process is still alive, the PID was its own while the namespace was opened.
+            if (process.get().isAlive()) {
+                return Optional.of(running(task, SessionLeader.adopted(process.get(), files), endpoints));
+            }
+            endpoints.close();
         }
-        var endpoints = WorkloadEndpoints.attach(
-                task.networks(),
-                EndpointSpec.named(task.name()).pid(process.get().pid()));
-        return Optional.of(running(task, SessionLeader.adopted(process.get(), files), endpoints));
+        return Optional.of(new ExitedProgram(files.exitCode(SessionLeader.KILLED_EXIT_CODE), () -> clean(task.id())));
     }
 
     private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
         return new ProgramTask(
                 leader,
                 endpoints,
-                command -> {
+                (command, hasPidNamespace) -> {
                     ProgramLauncher launcher = launcher(task, LIMITS.existing(task.id()));
-                    return launcher.exec(leader.pid(), command, environment(task, launcher), workingDirectory(task));
+                    return launcher.exec(leader.identity(), hasPidNamespace, command, environment(task, launcher), workingDirectory(task));
                 },
                 task.spec().stopSignal().orElse("TERM"),
                 files(task.id()),
@@ -198,7 +203,10 @@ public record Programs(Path directory) implements TaskRunner {
     private void clean(String task) throws IOException {
         String namespace = NAMESPACE + task;
         new TaskProcesses(task, namespace).kill();
-        files(task).logger().flatMap(Started::process).ifPresent(Programs::drain);
+        Optional<ProcessIdentity> logger = files(task).logger();
+        if (logger.isPresent()) {
+            logger.get().process().ifPresent(Programs::drain);
+        }
         if (Files.exists(NAMESPACES.resolve(namespace))) {
             HostCommand.run("ip", "netns", "del", namespace);
         }

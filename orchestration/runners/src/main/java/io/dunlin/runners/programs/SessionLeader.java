@@ -1,7 +1,6 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.runners.programs.TaskFiles.Started;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,11 +15,11 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The shell that leads a task's session, waits for the program and records its exit code. It runs as root, in all of the
- * task's namespaces. Version 0.2.0 started its programs under an equivalent shell.
+ * task's namespaces except its PID namespace. Version 0.2.0 started its programs under an equivalent shell.
  *
  * @param ended completes with the program's exit code
  */
-record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
+record SessionLeader(ProcessHandle process, ProcessIdentity identity, CompletableFuture<Integer> ended) {
     /** 128 + SIGKILL, as shells report it. */
     static final int KILLED_EXIT_CODE = 137;
 
@@ -30,20 +29,42 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
     /** The beginning of the shell's script, in this version and in 0.2.0. */
     private static final String SCRIPT_START = "status=$1;";
 
+    // The shell's command line is: sh -c SCRIPT sh STATUS COMMAND...
+    private static final int SCRIPT_ARGUMENT = 2;
+    private static final int STATUS_ARGUMENT = 4;
+
     /** Returns the leader of a session that this JVM has started. */
-    static SessionLeader of(Process process, TaskFiles files) {
+    static SessionLeader of(Process process, TaskFiles files) throws IOException {
         return new SessionLeader(
-                process.toHandle(), process.onExit().thenApply(_ -> files.exitCode(process.exitValue())));
+                process.toHandle(),
+                ProcessIdentity.of(process.toHandle()),
+                process.onExit().thenApply(_ -> files.exitCode(process.exitValue())));
     }
 
     /** Returns the leader that an earlier run of the node has started, or empty if the program has exited. */
-    static Optional<ProcessHandle> find(Started started, TaskFiles files) {
-        // The start time that the system reports shifts when the clock is set, so the arguments are checked as well.
-        return started.process()
-                .or(() -> ProcessHandle.of(started.pid())
-                        .filter(process ->
-                                arguments(process).contains(files.status().toString())))
-                .filter(process -> isRunning(process, files));
+    static Optional<ProcessHandle> find(ProcessIdentity started, TaskFiles files) throws IOException {
+        Optional<ProcessHandle> found = started.process();
+        if (found.isEmpty() && started.isLegacy()) {
+            // Earlier versions stored only a start time that shifts when the clock is set.
+            Path shell = Path.of(HostCommand.require("sh")).toRealPath();
+            found = started.candidate().filter(process -> supervises(process, shell, files));
+        }
+        return found.filter(process -> isRunning(process, files));
+    }
+
+    /** The executable is checked too, because any user can choose the arguments of a set-user-ID program. */
+    private static boolean supervises(ProcessHandle process, Path shell, TaskFiles files) {
+        List<String> arguments = arguments(process);
+        return script(arguments).startsWith(SCRIPT_START)
+                && arguments.indexOf(files.status().toString()) == STATUS_ARGUMENT
+                && process.info()
+                        .command()
+                        .filter(path -> path.equals(shell.toString()) || path.equals(shell + " (deleted)"))
+                        .isPresent();
+    }
+
+    private static String script(List<String> arguments) {
+        return arguments.size() > SCRIPT_ARGUMENT ? arguments.get(SCRIPT_ARGUMENT) : "";
     }
 
     /** The status file also reveals the exit if the orphaned shell is never reaped. */
@@ -55,7 +76,8 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
      * Returns a leader that is not a child of this JVM. Its exit is polled for, because {@link ProcessHandle#onExit}
      * alone would take up to five seconds to notice it.
      */
-    static SessionLeader adopted(ProcessHandle process, TaskFiles files) {
+    static SessionLeader adopted(ProcessHandle process, TaskFiles files) throws IOException {
+        ProcessIdentity identity = ProcessIdentity.of(process);
         var ended = new CompletableFuture<Integer>();
         Thread.ofVirtual().name("dunlin-adopted-program").start(RestartingLoop.of(() -> {
             try {
@@ -68,7 +90,7 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
                 ended.completeExceptionally(e);
             }
         }));
-        return new SessionLeader(process, ended);
+        return new SessionLeader(process, identity, ended);
     }
 
     long pid() {
@@ -79,22 +101,30 @@ record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
      * Waits until the launch has passed the steps that enter the task's namespaces. Until then, the process has those of
      * the host.
      *
+     * @return whether the task has a PID namespace
      * @throws IOException if the program has exited, or the launch does not get that far in time
      */
-    void awaitNamespaces(Duration timeout) throws IOException, InterruptedException {
+    boolean awaitNamespaces(Duration timeout) throws IOException, InterruptedException {
         for (long polls = timeout.dividedBy(LAUNCH_POLL_INTERVAL); ; polls--) {
-            List<String> arguments = arguments(process);
+            String script = script(arguments(process));
             if (ended.isDone() || !process.isAlive()) {
                 throw new IOException("the program has exited");
             }
-            if (arguments.size() > 2 && arguments.get(2).startsWith(SCRIPT_START)) {
-                return;
+            boolean hasPidNamespace = script.contains(ProgramLauncher.MOUNT_PROC);
+            if (script.startsWith(SCRIPT_START) && (!hasPidNamespace || hasOwnProc())) {
+                return hasPidNamespace;
             }
             if (polls <= 0) {
                 throw new IOException("the program has not started yet");
             }
             var _ = completesWithin(ended, LAUNCH_POLL_INTERVAL);
         }
+    }
+
+    /** A {@code /proc} of another PID namespace lists that namespace's first process, but not this JVM. */
+    private boolean hasOwnProc() {
+        Path proc = Path.of("/proc", Long.toString(pid()), "root/proc");
+        return !Files.exists(proc.resolve("self")) && Files.exists(proc.resolve("1"));
     }
 
     private static boolean completesWithin(CompletableFuture<?> future, Duration limit) throws InterruptedException {

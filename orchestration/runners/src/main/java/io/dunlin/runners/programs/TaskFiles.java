@@ -5,8 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,26 +31,6 @@ record TaskFiles(Path directory) {
     }
 
     /**
-     * Identifies a process by its PID and start time.
-     *
-     * @param startMillis the start time reported by the operating system, used to detect PID reuse
-     */
-    record Started(long pid, long startMillis) {
-        static Started of(ProcessHandle process) {
-            return new Started(process.pid(), startMillis(process));
-        }
-
-        /** Returns the process, or empty if it has exited. */
-        Optional<ProcessHandle> process() {
-            return ProcessHandle.of(pid).filter(there -> startMillis(there) == startMillis);
-        }
-
-        private static long startMillis(ProcessHandle process) {
-            return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
-        }
-    }
-
-    /**
      * Creates the task's directory. Only root may access it, so no task can read another task's output or create a link
      * in it.
      */
@@ -65,39 +43,38 @@ record TaskFiles(Path directory) {
         return directory.resolve("mount");
     }
 
-    void saveProgram(Started started) throws IOException {
+    void saveProgram(ProcessIdentity started) throws IOException {
         write("started", started);
     }
 
-    void saveLogger(Started started) throws IOException {
+    void saveLogger(ProcessIdentity started) throws IOException {
         write("logger", started);
     }
 
-    private void write(String name, Started started) throws IOException {
+    private void write(String name, ProcessIdentity started) throws IOException {
         Path fresh = Files.write(
                 directory.resolve(name + ".new"),
-                List.of(Long.toString(started.pid()), Long.toString(started.startMillis())));
+                started.lines());
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the PID and start time of the task's most recently started program, or empty if there is none. */
-    Optional<Started> started() {
+    /** Returns the identity of the task's most recently started program, or empty if there is none. */
+    Optional<ProcessIdentity> started() {
         return read("started");
     }
 
     /**
-     * Returns the PID and start time of the program's {@link OutputLogger} process, or empty if the program was started
+     * Returns the identity of the program's {@link OutputLogger} process, or empty if the program was started
      * by version 0.2.0, which had no logger.
      */
-    Optional<Started> logger() {
+    Optional<ProcessIdentity> logger() {
         return read("logger");
     }
 
-    private Optional<Started> read(String name) {
+    private Optional<ProcessIdentity> read(String name) {
         try {
-            List<String> lines = Files.readAllLines(directory.resolve(name));
-            return Optional.of(new Started(Long.parseLong(lines.get(0)), Long.parseLong(lines.get(1))));
-        } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
+            return ProcessIdentity.parse(Files.readAllLines(directory.resolve(name)));
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

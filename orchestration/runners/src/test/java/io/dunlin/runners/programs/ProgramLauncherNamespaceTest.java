@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
-import io.dunlin.runners.programs.TaskFiles.Started;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +66,7 @@ class ProgramLauncherNamespaceTest {
     private void awaitLogger() {
         Await.await(
                 () -> "the logger still runs",
-                () -> files.logger().flatMap(Started::process).isEmpty());
+                () -> files.logger().flatMap(logger -> ProcessHandle.of(logger.pid())).isEmpty());
     }
 
     private Process start(Map<String, String> environment, Path workplace, String... command) throws IOException {
@@ -157,6 +157,26 @@ class ProgramLauncherNamespaceTest {
         Path release = Files.createDirectory(directory.toRealPath().resolve("release"));
         Path link = Files.createSymbolicLink(directory.resolve("current"), release);
         assertThat(run(Map.of(), link, "/bin/pwd", "-P")).isEqualTo(release + "\n");
+    }
+
+    @Test
+    void theProgramHasAPidThatNoOtherTaskHasAndItsOrphansAreReaped() throws Exception {
+        String script = "echo $$; orphan=$(sh -c 'true & echo $!'); while [ -e /proc/$orphan ]; do :; done; exit 3";
+        String output = run(Map.of(), ROOT, "/bin/sh", "-c", script);
+        assertThat(output).isEqualTo(files.started().orElseThrow().pid() + "\n");
+        assertThat(files.exitCode(-1)).isEqualTo(3);
+    }
+
+    @Test
+    void noCommandEntersTheNamespacesOfAProcessThatHasOnlyTheSamePid() throws Exception {
+        var launcher = new ProgramLauncher(id, files, id, groups, ProgramSandbox.NONE, Optional.empty());
+        ProcessIdentity actual = ProcessIdentity.of(ProcessHandle.current());
+        var earlier = new ProcessIdentity(actual.pid(), actual.startMillis(), actual.boot(), actual.startTicks() - 1);
+        for (ProcessIdentity leader : List.of(actual, earlier)) {
+            Process process = launcher.exec(leader, false, List.of("/bin/echo", "entered"), Map.of(), ROOT);
+            assertThat(HealthProbe.await(process, Duration.ofSeconds(30)).output())
+                    .isEqualTo(leader.equals(actual) ? "entered\n" : "the program has exited\n");
+        }
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.runners.programs.TaskFiles.Started;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.ProbeResult;
@@ -27,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the program runner with real programs, on a node that has two networks. */
 class ProgramsNamespaceTest {
@@ -292,16 +294,114 @@ class ProgramsNamespaceTest {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(files.output().toFile()))
                 .start();
-        files.saveProgram(
-                new Started(leader.pid(), Started.of(leader.toHandle()).startMillis() - 5000));
+        storeAsEarlierVersions(files, leader.toHandle(), -5000);
         await(this::log, () -> log().equals("old\n"));
 
-        RunningTask task = programs.adopt(order(shell(script))).orElseThrow();
+        RunningTask task = programs.adopt(order(shell(script).user("nobody"))).orElseThrow();
+        assertThat(files.started().orElseThrow().isLegacy()).isFalse();
+        assertThat(files.started().orElseThrow().process()).contains(leader.toHandle());
         assertThat(probe(task, "ls /sys/class/net | grep dunlin"))
                 .isEqualTo(new ProbeResult(true, "dunlin0\ndunlin1\n"));
         task.end(TIMEOUT);
         assertThat(exitCode(task)).isEqualTo(9);
         assertThat(log()).isEqualTo("old\nstopping\n");
+    }
+
+    private static void storeAsEarlierVersions(TaskFiles files, ProcessHandle process, long clockShift)
+            throws IOException {
+        long millis = ProcessIdentity.of(process).startMillis() + clockShift;
+        Files.writeString(files.directory().resolve("started"), process.pid() + "\n" + millis + "\n");
+    }
+
+    /** Starts a process with a task's arguments, which waits for its standard input to be closed. */
+    private Process lookAlike(TaskFiles files, String... prefix) throws IOException {
+        var command = new ArrayList<>(List.of("unshare", "--net"));
+        command.addAll(List.of(prefix));
+        command.addAll(List.of("-c", "status=$1; echo; read line", "sh", files.status().toString()));
+        Process process = HostCommand.builder(command).start();
+        assertThat(process.getInputStream().read()).isEqualTo('\n');
+        return process;
+    }
+
+    private void assertIsNotAdopted() throws IOException {
+        assertThat(programs.adopt(order(shell("true"))).orElseThrow().ended()).isCompletedWithValue(137);
+        assertThat(networks.getFirst().endpoints()).isEmpty();
+    }
+
+    @Test
+    void anotherProcessWithTheStoredPidIsNeverAdopted() throws Exception {
+        var files = new TaskFiles(programs.directory().resolve(id));
+        files.create();
+        Path otherProgram = Files.copy(Path.of("/bin/sh"), directory.resolve("sh"));
+        Files.setPosixFilePermissions(otherProgram, PosixFilePermissions.fromString("rwx------"));
+        Process ofUser = lookAlike(files, "setpriv", "--reuid", "65534", "sh");
+        Process ofRoot = lookAlike(files, otherProgram.toString());
+        try {
+            for (long clockShift : List.of(0L, -5000L)) {
+                storeAsEarlierVersions(files, ofUser.toHandle(), clockShift);
+                assertIsNotAdopted();
+            }
+            files.saveProgram(ProcessIdentity.of(ofUser.toHandle()));
+            assertIsNotAdopted();
+
+            storeAsEarlierVersions(files, ofRoot.toHandle(), -5000);
+            assertIsNotAdopted();
+            ProcessIdentity now = ProcessIdentity.of(ofRoot.toHandle());
+            files.saveProgram(new ProcessIdentity(now.pid(), now.startMillis(), "another-boot", now.startTicks()));
+            assertIsNotAdopted();
+            files.saveProgram(new ProcessIdentity(now.pid(), now.startMillis(), now.boot(), now.startTicks() - 1));
+            assertIsNotAdopted();
+
+            files.saveProgram(new ProcessIdentity(now.pid(), now.startMillis() - 5000, now.boot(), now.startTicks()));
+            assertThat(programs.adopt(order(shell("true"))).orElseThrow().ended())
+                    .as("the same process, after the clock was set")
+                    .isNotDone();
+        } finally {
+            ofUser.destroyForcibly();
+            ofRoot.destroyForcibly();
+        }
+    }
+
+    @Test
+    void neitherAProgramNorItsHealthCommandSeesAnotherTaskOfItsUser() throws Exception {
+        TaskSpec owner = shell("exec sleep 600")
+                .user("nobody")
+                .environment("PASSWORD", "hunter2")
+                .set(TaskOption.CONFIG, TaskConfig.parse("source=app,target=app.conf"));
+        String look = "cat /proc/[0-9]*/root/run/configs/app.conf /proc/[0-9]*/environ 2>/dev/null"
+                + " | grep -a -o -e 'content of app' -e hunter2 | sort -u; echo end";
+        RunningTask first = programs.start(new Order(id + "-owner", owner, networks.subList(1, 2)));
+        assertThat(probe(first, look).output()).isEqualTo("content of app\nhunter2\nend\n");
+
+        TaskSpec other = shell(look + "; exec sleep 600").user("nobody");
+        RunningTask second = programs.start(new Order(id, other, networks.subList(0, 1)));
+        assertThat(probe(second, look).output()).isEqualTo("end\n");
+        await(this::log, () -> log().endsWith("end\n"));
+        assertThat(log()).isEqualTo("end\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "INT", "HUP", "QUIT", "USR1"})
+    void aProgramInAPidNamespaceGetsItsStopSignalAndReportsItsExitCode(String signal) throws Exception {
+        String script = "trap 'echo stopping; exit 9' " + signal + "; echo ready; sleep 600 & wait";
+        RunningTask task = programs.start(order(shell(script).user("nobody").stop(signal, TIMEOUT)));
+        await(this::log, () -> log().equals("ready\n"));
+        task.end(TIMEOUT);
+        assertThat(exitCode(task)).isEqualTo(9);
+        assertThat(log()).isEqualTo("ready\nstopping\n");
+    }
+
+    @Test
+    void aHealthCommandInAPidNamespaceReportsItsExitCodeAndIsKilledAfterItsTimeout() throws Exception {
+        RunningTask task = programs.start(order(shell("exec sleep 600").user("nobody")));
+        assertThat(probe(task, "exit 3")).isEqualTo(new ProbeResult(false, "exit code 3"));
+        assertThat(task.probe(List.of("sh", "-c", "sleep 601 & wait"), Duration.ofMillis(300))
+                        .isHealthy())
+                .isFalse();
+        assertThat(probe(task, "while pgrep -xf 'sleep 601'; do :; done").isHealthy())
+                .isTrue();
+        task.end(TIMEOUT);
+        assertThat(exitCode(task)).isEqualTo(143);
     }
 
     @Test
