@@ -10,8 +10,6 @@ import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +25,8 @@ import javax.net.ssl.SSLContext;
  * carries Raft messages moves to a platform thread, which a heartbeat wakes at a fraction of the cost (docs/adr/0056).
  */
 public final class RpcServer implements Closeable {
-    /**
-     * The maximum number of unauthenticated connections. When it is exceeded, the oldest is closed; a legitimate peer
-     * authenticates within milliseconds.
-     */
-    private static final int MAX_UNAUTHENTICATED = 64;
+    /** The maximum number of unauthenticated connections. A legitimate peer authenticates within milliseconds. */
+    static final int MAX_UNAUTHENTICATED = 64;
 
     private static final Duration UNAUTHENTICATED_TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,7 +54,7 @@ public final class RpcServer implements Closeable {
     private final Supplier<SSLContext> tls;
     private final Supplier<Handler> handlers;
     private final Tunnels tunnels;
-    private final Deque<Socket> unauthenticated = new ArrayDeque<>(); // guarded by itself
+    private final UnauthenticatedConnections<Socket> unauthenticated = new UnauthenticatedConnections<>(MAX_UNAUTHENTICATED);
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final Semaphore raftThreads = new Semaphore(MAX_RAFT_THREADS);
@@ -166,7 +161,7 @@ public final class RpcServer implements Closeable {
                     plain.close();
                     return;
                 }
-                admit(plain);
+                unauthenticated.add(plain, plain.getInetAddress()).ifPresent(this::close);
                 Thread.ofVirtual().name("dunlin-link").start(() -> dispatch(plain));
             } catch (IOException e) {
                 if (server.isClosed()) {
@@ -186,21 +181,6 @@ public final class RpcServer implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
-        }
-    }
-
-    private void admit(Socket plain) throws IOException {
-        synchronized (unauthenticated) {
-            unauthenticated.add(plain);
-            if (unauthenticated.size() > MAX_UNAUTHENTICATED) {
-                unauthenticated.remove().close();
-            }
-        }
-    }
-
-    private void removeUnauthenticated(Socket plain) {
-        synchronized (unauthenticated) {
-            unauthenticated.remove(plain);
         }
     }
 
@@ -227,7 +207,7 @@ public final class RpcServer implements Closeable {
 
     private void forget(Socket plain) {
         open.remove(plain);
-        removeUnauthenticated(plain);
+        unauthenticated.remove(plain);
     }
 
     private void close(Socket plain) {
@@ -247,7 +227,7 @@ public final class RpcServer implements Closeable {
             while (client.isEmpty()) {
                 link.send(reply(handler, presented, link.receive(Quotas.SMALL_FRAME)));
             }
-            removeUnauthenticated(plain);
+            unauthenticated.remove(plain);
             link.timeout(IDLE_TIMEOUT);
             try (Quotas.Permit ticket = quotas.admit(client.get(), plain)) {
                 var calls = new Calls(link, handler, presented, ticket);

@@ -4,10 +4,16 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -29,6 +35,46 @@ class RpcServerTest {
             long first = attempts.take();
             assertThat(attempts.take() - first).isGreaterThanOrEqualTo(RpcServer.ACCEPT_BACKOFF.toNanos());
             assertThat(gate.problem()).contains("Too many open files");
+        }
+    }
+
+    @Test
+    void aStreamOfConnectionsFromOneSourceDoesNotInterruptAnother() throws Exception {
+        var served = new CompletableFuture<Integer>();
+        Tunnels tunnels = new Tunnels() {
+            @Override
+            public Socket open(InetSocketAddress member, Duration timeout) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public boolean hasProxyFor(InetSocketAddress member) {
+                return false;
+            }
+
+            @Override
+            public boolean accept(Socket connection, int firstByte) {
+                served.complete(firstByte);
+                return false;
+            }
+        };
+        var sockets = new ArrayList<Socket>();
+        try (RpcServer server =
+                RpcServer.open(new InetSocketAddress("127.0.0.1", 0), Assertions::fail, Assertions::fail, tunnels)) {
+            InetSocketAddress address = server.address();
+            for (int i = 0; i <= RpcServer.MAX_UNAUTHENTICATED; i++) {
+                var source = InetAddress.ofLiteral(i == 0 ? "127.0.0.2" : "127.0.0.3");
+                sockets.add(new Socket(address.getAddress(), address.getPort(), source, 0));
+            }
+            sockets.get(1).setSoTimeout(5000);
+            assertThat(sockets.get(1).getInputStream().read()).isEqualTo(-1);
+
+            sockets.getFirst().getOutputStream().write(7);
+            assertThat(served.get(5, TimeUnit.SECONDS)).isEqualTo(7);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
         }
     }
 
