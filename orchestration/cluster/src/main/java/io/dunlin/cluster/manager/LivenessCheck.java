@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * the same time. Thread-safe.
  *
  * @param book the addresses of the other managers
- * @param counts each node's poll count at its previous probe
+ * @param counts each node's poll count at its previous probe, if that is recent
  */
 record LivenessCheck(
         Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host, Map<String, Count> counts) {
@@ -54,12 +54,12 @@ record LivenessCheck(
         host.pause(PROBE_WINDOW);
         Map<String, Long> after = consensus.readNow(_ -> watches.pollCounts(nodes));
         long now = host.nanoClock().getAsLong();
+        counts.values().removeIf(count -> now - count.timeNanos() >= RECENT_NANOS);
         return before.entrySet().stream()
                 .filter(node -> {
                     long polls = after.getOrDefault(node.getKey(), 0L);
                     Count last = counts.put(node.getKey(), new Count(polls, now));
-                    boolean isRecent = last != null && now - last.timeNanos() < RECENT_NANOS;
-                    return polls != (isRecent ? last.polls() : node.getValue());
+                    return polls != (last != null ? last.polls() : node.getValue());
                 })
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());

@@ -201,7 +201,8 @@ final class Watches {
         waiting.entrySet()
                 .removeIf(each -> each.getValue().response().isDone()
                         || completeIfChanged(state, each.getKey(), each.getValue()));
-        views.keySet().removeIf(node -> state.node(node).isEmpty());
-        sent.keySet().removeIf(node -> state.node(node).isEmpty());
+        for (Map<String, ?> byNode : List.of(views, sent, pollCounts, queries)) {
+            byNode.keySet().removeIf(node -> state.node(node).isEmpty());
+        }
     }
 }

@@ -63,6 +63,21 @@ class WatchesTest {
     }
 
     @Test
+    void aRemovedNodeLeavesNoCounterAndNoQuery() {
+        ask(new Command.InitSwarm(
+                "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
+        ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
+        watch("w1");
+        assertThat(watches.deliver("w1", new byte[1])).isTrue();
+        assertThat(watches.pollCounts(List.of("w1"))).containsEntry("w1", 1L);
+
+        ask(new Command.RemoveNode("w1", true));
+
+        assertThat(watches.pollCounts(List.of("w1"))).containsEntry("w1", 0L);
+        assertThat(watches.queries("w1")).isEmpty();
+    }
+
+    @Test
     void onlyAffectedNodesAreNotified() {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
