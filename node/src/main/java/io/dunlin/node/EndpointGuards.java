@@ -1,10 +1,15 @@
 package io.dunlin.node;
 
+import static io.dunlin.node.background.NodeLog.LOG;
+
 import io.dunlin.node.services.ClientPorts;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,6 +20,9 @@ final class EndpointGuards {
 
     /** The policies that the data path has for each endpoint, by service. A new endpoint has no entry yet. */
     private final Map<Endpoint, Map<String, AccessPolicy>> applied = new HashMap<>();
+
+    /** The endpoints that have had a policy. */
+    private final Set<Endpoint> guarded = new HashSet<>();
 
     EndpointGuards(NodeContext node, Vni vni) {
         this.node = node;
@@ -34,10 +42,35 @@ final class EndpointGuards {
                             () -> isRunning ? clientPorts(endpoint) : Set.of());
         }
         applied.put(endpoint, byService);
+        if (!byService.isEmpty() && guarded.add(endpoint) && isInNodesNamespace(endpoint.spec().place())) {
+            LOG.warn(
+                    "node {}: endpoint {} has access rules, but is in the host's network namespace, where they do not apply to"
+                            + " clients on the host's networks: give it its own namespace, or firewall its ports",
+                    node.name(),
+                    endpoint.spec().name());
+        }
+    }
+
+    private static boolean isInNodesNamespace(EndpointSpec.Place place) {
+        return switch (place) {
+            case EndpointSpec.Place.OwnNamespace() -> true;
+            case EndpointSpec.Place.InMemory() -> false;
+            case EndpointSpec.Place.NamespacePath(Path path) -> isNodesNamespace(path);
+            case EndpointSpec.Place.NamespacePid(long pid) -> isNodesNamespace(Path.of("/proc/" + pid + "/ns/net"));
+        };
+    }
+
+    private static boolean isNodesNamespace(Path namespace) {
+        try {
+            return Files.isSameFile(namespace, Path.of("/proc/self/ns/net"));
+        } catch (IOException e) {
+            return false; // The workload has gone, and nobody can reach it.
+        }
     }
 
     void remove(Endpoint endpoint) {
         applied.remove(endpoint);
+        guarded.remove(endpoint);
         node.guards().remove(vni, endpoint.spec().addresses());
     }
 

@@ -25,6 +25,6 @@ public final class OpenGossip {
                 ? Optional.empty()
                 : Optional.of(
                         "gossip on " + HostPort.text(listen)
-                                + " has no key: anyone who can reach that port can join as a node and claim addresses; give all nodes a gossip.keyFile");
+                                + " has no key: anyone who can reach that port can join as a node and claim addresses, names, services and labels, and replace access rules; give all nodes a gossip.keyFile");
     }
 }
