@@ -91,6 +91,7 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
                     context.dataPaths(),
                     context.entropy(),
                     context.nanoClock(),
+                    context.wallClock(),
                     context.errors());
             agent = created;
             context.peers().vteps().enablePaths(() -> isOutboundOnly);
@@ -369,6 +370,19 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
     @Override
     public void onAddressesChanged(List<IpAddress> extra) {
         otherAddresses = extra;
+        announce();
+    }
+
+    /** Replaces the path key, because the machine may have been restored from a snapshot. */
+    void renewKey() {
+        PathAgent current = agent;
+        if (current != null) {
+            current.renewKey();
+        }
+    }
+
+    @Override
+    public void onKeyRenewed() {
         announce();
     }
 

@@ -5,6 +5,7 @@ import static io.dunlin.node.background.NodeLog.PEERS;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipsec.rotation.GenerationWatch;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
@@ -50,6 +51,9 @@ public final class PathAgent {
     /** The number of polls between two listings of the host's interfaces, which can be many. */
     private static final int POLLS_PER_LISTING = 10;
 
+    /** A jump of the wall clock by this much, relative to the monotonic clock, may be a restore from a snapshot. */
+    private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
+
     /** What the agent needs from its node. Called on the agent's thread. */
     public interface Node {
         /** Returns gossip's routing, or null while gossip is starting. */
@@ -75,6 +79,9 @@ public final class PathAgent {
 
         /** Reports that the host has a new address, so that its connections are stale. */
         void onRoamed();
+
+        /** Reports that the {@linkplain PathAgent#publicKey public key} has changed, and must be announced. */
+        void onKeyRenewed();
     }
 
     /**
@@ -92,12 +99,13 @@ public final class PathAgent {
     private final Node node;
     private final DataPaths dataPaths;
     private final LongSupplier nanoClock;
+    private final LongSupplier wallClock;
     private final Agent<Frame> agent;
-    private final byte[] publicKey;
     private final AtomicLong changes = new AtomicLong();
 
     // Confined to the agent's thread.
     private final PathFinder finder;
+    private final GenerationWatch restores = new GenerationWatch(CLOCK_STEP);
     private final PathSockets sockets;
     private final SilentPaths silentPaths;
     private final Map<String, Link> links = new HashMap<>();
@@ -111,6 +119,7 @@ public final class PathAgent {
     private long readNanos;
     private int polls;
 
+    private volatile byte[] publicKey;
     private volatile List<AnnouncedPeer> peers = List.of();
     private volatile Map<Long, String> names = Map.of();
     private volatile boolean hasIndirectPeer;
@@ -130,12 +139,14 @@ public final class PathAgent {
             DataPaths dataPaths,
             RandomGenerator random,
             LongSupplier nanoClock,
+            LongSupplier wallClock,
             ErrorLog errors) {
         this.name = name;
         this.underlay = underlay;
         this.node = node;
         this.dataPaths = dataPaths;
         this.nanoClock = nanoClock;
+        this.wallClock = wallClock;
         this.finder = new PathFinder(name, random, new Effects(), nanoClock.getAsLong());
         this.publicKey = finder.publicKey();
         this.readNanos = nanoClock.getAsLong();
@@ -155,6 +166,24 @@ public final class PathAgent {
     /** Returns the X25519 public key that the node announces. */
     public byte[] publicKey() {
         return publicKey.clone();
+    }
+
+    /** Replaces the key, because the machine may have been restored from a snapshot. */
+    public void renewKey() {
+        agent.execute(this::renewKeyNow);
+    }
+
+    private void renewKeyNow() {
+        finder.renewKey(now());
+        publicKey = finder.publicKey();
+        node.onKeyRenewed();
+    }
+
+    /** Runs before anything that encrypts a frame, because key rotation notices a restore only later, on its own thread. */
+    private void detectRestore() {
+        if (restores.isSetBack(now(), wallClock.getAsLong(), 0)) {
+            renewKeyNow();
+        }
     }
 
     public void setPeers(List<AnnouncedPeer> announced) {
@@ -236,6 +265,7 @@ public final class PathAgent {
     }
 
     private void receive(Frame frame) {
+        detectRestore();
         long rejected = finder.rejectedFrames();
         finder.frame(frame.from(), frame.viaRelay(), frame.bytes().array(), now());
         if (finder.rejectedFrames() == rejected) {
@@ -300,6 +330,7 @@ public final class PathAgent {
         if (routing == null) {
             return;
         }
+        detectRestore();
         long nextRead = readNanos + PollSchedule.spacing(pollInterval()).toNanos();
         if (isInputStale && silent.isEmpty() && now() - nextRead < 0) {
             wakeAt(nextRead);

@@ -19,7 +19,7 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The X25519 key of one run of a node (RFC 7748), from which the frame keys and relay tickets of each pair derive.
+ * The X25519 key of a node (RFC 7748), from which the frame keys and relay tickets of each pair derive. It is never stored.
  * Gossip distributes the public keys, so a pair needs no handshake.
  *
  * <p>Each direction takes 40 bytes from HKDF-SHA256 (RFC 5869). The input is the shared secret, without a salt. The

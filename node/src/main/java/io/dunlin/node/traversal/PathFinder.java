@@ -81,7 +81,7 @@ public final class PathFinder {
     private final String name;
     private final Output output;
     private final long originNanos;
-    private final KeyExchange keys;
+    private final RandomGenerator random;
     private final FrameCipher cipher;
     private final Members members;
     private final OwnCandidates candidates;
@@ -92,6 +92,7 @@ public final class PathFinder {
     private final FrameHandler handler;
     private final Set<String> blocked = new HashSet<>();
 
+    private KeyExchange keys;
     private long now;
     private boolean hasSelf;
     private boolean areRoutesStale;
@@ -106,6 +107,7 @@ public final class PathFinder {
         this.name = name;
         this.output = output;
         this.originNanos = nowNanos;
+        this.random = random;
         this.keys = new KeyExchange(name, random);
         this.members = new Members(StandInAddress.of(name).low());
         this.cipher = new FrameCipher(members.id);
@@ -117,9 +119,21 @@ public final class PathFinder {
         this.handler = new FrameHandler(members, cipher, candidates, pinger, scheduler, requests);
     }
 
-    /** Returns the X25519 public key of this run, which peers need. It has 32 bytes. */
+    /** Returns the X25519 public key, which peers need. It has 32 bytes. */
     public byte[] publicKey() {
         return keys.publicKey();
+    }
+
+    /**
+     * Replaces the key, because a machine that is restored from a snapshot would otherwise repeat its nonces. Every pair
+     * starts again as after a restart, and works once the peer has learned the new {@link #publicKey}.
+     */
+    public void renewKey(long nowNanos) {
+        keys = new KeyExchange(name, random);
+        List<Peer> peers =
+                members.byName.values().stream().map(pair -> pair.peer).toList();
+        members.byName.clear();
+        setPeers(peers, nowNanos);
     }
 
     public void setSelf(Self self, long nowNanos) {

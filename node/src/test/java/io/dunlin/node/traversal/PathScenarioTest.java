@@ -56,6 +56,25 @@ class PathScenarioTest {
     }
 
     @Test
+    void aPairFindsItsPathAgainAfterOneNodeHasRenewedItsKey() {
+        withSeeds(net -> {
+            var sites = new Sites(net, PORT_RESTRICTED);
+            var talk = new Conversation(net, sites.a, sites.b);
+            net.pass(2000);
+            byte[] before = sites.a.finder.publicKey();
+
+            sites.a.call(sites.a.finder::renewKey);
+            net.pass(200);
+            net.gossip();
+            net.pass(3000);
+
+            assertThat(sites.a.finder.publicKey()).isNotEqualTo(before);
+            talk.assertBothUse(Kind.PUNCHED);
+            talk.assertStableFor(5000);
+        });
+    }
+
+    @Test
     void twoLansBehindOneCarrierNatNeedHairpinning() {
         withSeeds(net -> {
             SimulatedNode home = net.reachable("home");
