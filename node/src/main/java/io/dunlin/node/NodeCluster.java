@@ -220,7 +220,7 @@ final class NodeCluster {
         var started = new ClusterKeys(
                 config.name(),
                 config.keys(),
-                new NodeKeyAdapter(context, member, managers, dataPathKeys),
+                new NodeKeyAdapter(context, member, managers, dataPathKeys, traversal::renewKey),
                 context.nanoClock(),
                 context.wallClock(),
                 entropy,

@@ -25,6 +25,7 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     private final @Nullable Managers managers;
     private final PeerAuthenticator authenticator;
     private final DataPathKeys dataPath;
+    private final Runnable renewPathKey;
 
     /** Receives the security associations that are derived from the cluster's keys. */
     interface DataPathKeys {
@@ -43,12 +44,23 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
      *
      * @param managers the swarm's managers, or null outside a swarm, in which case every gossip member receives keys
      */
-    NodeKeyAdapter(NodeContext node, ClusterMember member, @Nullable Managers managers, DataPathKeys dataPath) {
+    NodeKeyAdapter(
+            NodeContext node,
+            ClusterMember member,
+            @Nullable Managers managers,
+            DataPathKeys dataPath,
+            Runnable renewPathKey) {
+        this.renewPathKey = renewPathKey;
         this.managers = managers;
         this.authenticator = managers == null ? PeerAuthenticator.NONE : managers.authenticator();
         this.node = node;
         this.member = member;
         this.dataPath = dataPath;
+    }
+
+    @Override
+    public void onRollback() {
+        renewPathKey.run();
     }
 
     @Override

@@ -72,6 +72,9 @@ public final class ClusterKeys {
         /** Returns the gossip table rows that hold the node records of all live nodes. */
         List<Row> nodes();
 
+        /** Renews the node's other keys, because its machine may have been restored from a snapshot. */
+        default void onRollback() {}
+
         /** Returns whether this node is presumed to have discovered all other nodes in the cluster. */
         boolean knowsAllNodes();
 
@@ -363,6 +366,7 @@ public final class ClusterKeys {
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
                     name);
             rotation.beginAnew(BootId.random(random), now);
+            node.onRollback();
             isStatusStale = true;
         }
     }
