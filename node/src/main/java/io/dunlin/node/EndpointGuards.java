@@ -42,7 +42,9 @@ final class EndpointGuards {
                             () -> isRunning ? clientPorts(endpoint) : Set.of());
         }
         applied.put(endpoint, byService);
-        if (!byService.isEmpty() && guarded.add(endpoint) && isInNodesNamespace(endpoint.spec().place())) {
+        if (!byService.isEmpty()
+                && guarded.add(endpoint)
+                && isInNodesNamespace(endpoint.spec().place())) {
             LOG.warn(
                     "node {}: endpoint {} has access rules, but is in the host's network namespace, where they do not apply to"
                             + " clients on the host's networks: give it its own namespace, or firewall its ports",

@@ -52,7 +52,10 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                 if (!current.equals(known)) {
                     known = current;
                     network.peers().all().forEach(peer -> names.remember(peer.name()));
-                    network.services().all().forEach(service -> names.rememberService(service.spec().name()));
+                    network.services()
+                            .all()
+                            .forEach(service ->
+                                    names.rememberService(service.spec().name()));
                 }
                 endpoint.refusal()
                         .ifPresent(reason -> Console.log(

@@ -70,12 +70,13 @@ class OverlayNamesTest {
     void anExternalNameThatAPeerTookStaysTheHostsWhileItRunsAndAfterwards() {
         String name = "billing.example.com";
         var vni = new Vni(7);
-        ServiceDirectory directory = ServiceDirectory.of(ServiceTable.empty("me")).with(edit -> {
-            edit.putZone(vni, ZoneSpec.named("backend"));
-            edit.putEndpoint(new NamedEndpoint(vni, name, List.of(ONE)));
-            edit.putEndpoint(new NamedEndpoint(vni, "db.local", List.of(TWO)));
-            edit.setQualifiedOnly(vni, name, true);
-        });
+        ServiceDirectory directory = ServiceDirectory.of(ServiceTable.empty("me"))
+                .with(edit -> {
+                    edit.putZone(vni, ZoneSpec.named("backend"));
+                    edit.putEndpoint(new NamedEndpoint(vni, name, List.of(ONE)));
+                    edit.putEndpoint(new NamedEndpoint(vni, "db.local", List.of(TWO)));
+                    edit.setQualifiedOnly(vni, name, true);
+                });
         zone = Optional.ofNullable(directory.zone(vni.value()));
         names.remember(name);
         names.rememberService(name);

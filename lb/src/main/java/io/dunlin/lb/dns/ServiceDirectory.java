@@ -90,12 +90,19 @@ public final class ServiceDirectory {
             qualifiedOnlyAfter.setPlain(edit.qualifiedOnly);
         });
         edits.forEach((vni, edit) -> after.computeIfPresent(vni, (_, _) -> edit.commit()));
-        specs.forEach((vni, spec) ->
-                after.put(vni, filled(spec, new Vni(vni), tableAfter, aliasesAfter.getOrDefault(vni, Aliases.NONE), qualifiedOnlyAfter.getPlain())));
+        specs.forEach((vni, spec) -> after.put(
+                vni,
+                filled(
+                        spec,
+                        new Vni(vni),
+                        tableAfter,
+                        aliasesAfter.getOrDefault(vni, Aliases.NONE),
+                        qualifiedOnlyAfter.getPlain())));
         return new ServiceDirectory(tableAfter, after, aliasesAfter, qualifiedOnlyAfter.getPlain());
     }
 
-    private static Zone filled(ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases, Set<Name> qualifiedOnly) {
+    private static Zone filled(
+            ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases, Set<Name> qualifiedOnly) {
         return Zone.of(spec).with(edit -> {
             table.forEachService(service -> {
                 if (service.network().equals(network)) {

@@ -73,7 +73,8 @@ class PeerNamesTest {
     }
 
     private boolean isForwarded(String name) {
-        var query = ByteBuffer.allocate(512).putInt(0x0001_0100).putInt(0x0001_0000).putInt(0);
+        var query =
+                ByteBuffer.allocate(512).putInt(0x0001_0100).putInt(0x0001_0000).putInt(0);
         for (String label : name.split("\\.", -1)) {
             query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
         }

@@ -54,7 +54,8 @@ public final class RpcServer implements Closeable {
     private final Supplier<SSLContext> tls;
     private final Supplier<Handler> handlers;
     private final Tunnels tunnels;
-    private final UnauthenticatedConnections<Socket> unauthenticated = new UnauthenticatedConnections<>(MAX_UNAUTHENTICATED);
+    private final UnauthenticatedConnections<Socket> unauthenticated =
+            new UnauthenticatedConnections<>(MAX_UNAUTHENTICATED);
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final Semaphore raftThreads = new Semaphore(MAX_RAFT_THREADS);

@@ -24,8 +24,7 @@ final class PidNamespaces {
             return false;
         }
         try {
-            HostCommand.run(
-                    "unshare", "--mount", "--pid", "--fork", "mount", "-n", "-t", "proc", "proc", "/proc");
+            HostCommand.run("unshare", "--mount", "--pid", "--fork", "mount", "-n", "-t", "proc", "proc", "/proc");
             if (!Files.exists(Path.of("/proc/self/ns/pid_for_children"))) {
                 throw new IOException("Linux 4.12 or later is required");
             }

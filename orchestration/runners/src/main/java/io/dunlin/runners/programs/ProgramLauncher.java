@@ -172,7 +172,12 @@ record ProgramLauncher(
      * @param leader the task's session leader
      * @return the leader of the command's own session, whose output includes the standard error
      */
-    Process exec(ProcessIdentity leader, boolean hasPidNamespace, List<String> command, Map<String, String> environment, Path directory)
+    Process exec(
+            ProcessIdentity leader,
+            boolean hasPidNamespace,
+            List<String> command,
+            Map<String, String> environment,
+            Path directory)
             throws IOException {
         byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
         List<String> commandLine = inSession();
@@ -246,7 +251,8 @@ record ProgramLauncher(
         if (hasPidNamespace) {
             commandLine.addAll(List.of(HostCommand.require("unshare"), "--pid"));
         }
-        commandLine.addAll(shell(hasPidNamespace ? SUPERVISE_AS_INIT : SUPERVISE, files.status().toString()));
+        commandLine.addAll(shell(
+                hasPidNamespace ? SUPERVISE_AS_INIT : SUPERVISE, files.status().toString()));
         commandLine.addAll(asUser(command, directory));
         return commandLine;
     }

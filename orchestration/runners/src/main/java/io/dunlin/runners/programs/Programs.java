@@ -144,7 +144,12 @@ public record Programs(Path directory) implements TaskRunner {
                 endpoints,
                 (command, hasPidNamespace) -> {
                     ProgramLauncher launcher = launcher(task, LIMITS.existing(task.id()));
-                    return launcher.exec(leader.identity(), hasPidNamespace, command, environment(task, launcher), workingDirectory(task));
+                    return launcher.exec(
+                            leader.identity(),
+                            hasPidNamespace,
+                            command,
+                            environment(task, launcher),
+                            workingDirectory(task));
                 },
                 task.spec().stopSignal().orElse("TERM"),
                 files(task.id()),

@@ -52,9 +52,7 @@ record TaskFiles(Path directory) {
     }
 
     private void write(String name, ProcessIdentity started) throws IOException {
-        Path fresh = Files.write(
-                directory.resolve(name + ".new"),
-                started.lines());
+        Path fresh = Files.write(directory.resolve(name + ".new"), started.lines());
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -66,7 +66,9 @@ class ProgramLauncherNamespaceTest {
     private void awaitLogger() {
         Await.await(
                 () -> "the logger still runs",
-                () -> files.logger().flatMap(logger -> ProcessHandle.of(logger.pid())).isEmpty());
+                () -> files.logger()
+                        .flatMap(logger -> ProcessHandle.of(logger.pid()))
+                        .isEmpty());
     }
 
     private Process start(Map<String, String> environment, Path workplace, String... command) throws IOException {

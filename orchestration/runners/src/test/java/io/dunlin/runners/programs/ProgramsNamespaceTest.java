@@ -317,7 +317,8 @@ class ProgramsNamespaceTest {
     private Process lookAlike(TaskFiles files, String... prefix) throws IOException {
         var command = new ArrayList<>(List.of("unshare", "--net"));
         command.addAll(List.of(prefix));
-        command.addAll(List.of("-c", "status=$1; echo; read line", "sh", files.status().toString()));
+        command.addAll(
+                List.of("-c", "status=$1; echo; read line", "sh", files.status().toString()));
         Process process = HostCommand.builder(command).start();
         assertThat(process.getInputStream().read()).isEqualTo('\n');
         return process;
