@@ -7,6 +7,7 @@ import io.dunlin.gossip.Table;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.policy.OutsideClients;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.services.GossipedPolicies;
 import io.dunlin.node.services.OutdatedNodes;
@@ -42,6 +43,7 @@ public final class NetworkPolicies {
 
     // Guarded by the node's lock.
     private Map<String, AccessPolicy> managed = Map.of();
+    private final Map<Endpoint, OutsideClients> outsideClients = new HashMap<>();
     private @Nullable SortedSet<Row> learnedRows;
     private boolean isClosed;
 
@@ -153,6 +155,20 @@ public final class NetworkPolicies {
     }
 
     /**
+     * Returns the rules of an attached endpoint, for the clients that reach its program through the host. Applications
+     * cannot call this method.
+     */
+    @SuppressWarnings("exports")
+    public OutsideClients outsideClients(Endpoint endpoint) {
+        synchronized (node.lock()) {
+            return outsideClients.computeIfAbsent(
+                    endpoint,
+                    _ -> new OutsideClients(
+                            node.guards(), network.vni(), endpoint.spec().addresses().getFirst()));
+        }
+    }
+
+    /**
      * Applies the stored policies, and then those that gossip has delivered, before the network has endpoints. The caller
      * must be inside {@link NodeContext#change}.
      */
@@ -195,6 +211,10 @@ public final class NetworkPolicies {
 
     /** Forgets an endpoint whose device the workers have released. The caller must hold the node's lock. */
     void detached(Endpoint endpoint) {
+        OutsideClients clients = outsideClients.remove(endpoint);
+        if (clients != null) {
+            clients.freeze();
+        }
         guards.remove(endpoint);
     }
 

@@ -6,9 +6,11 @@ import io.dunlin.node.peers.AnnouncedPeer;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +71,31 @@ public final class NodePeers {
             InetSocketAddress free = node.peers().vteps().freePortOf(name);
             return free == null ? OptionalInt.empty() : OptionalInt.of(free.getPort());
         }
+    }
+
+    /**
+     * Returns the underlay addresses that the nodes of {@link #all} announce for their data path and for gossip, each with
+     * the name of a node that has it. An outbound-only node announces none.
+     */
+    public Map<IpAddress, String> hostAddresses() {
+        ClusterMember member = node.member();
+        var names = new HashMap<IpAddress, String>();
+        for (PeerStatus peer : all()) {
+            names.put(peer.path().vtep(), peer.name());
+            AnnouncedPeer announced;
+            synchronized (node.lock()) {
+                announced = node.peers().vteps().withPaths(peer.name());
+            }
+            if (announced != null) {
+                announced.listens().forEach(each -> names.put(IpAddress.of(each.getAddress()), peer.name()));
+            }
+            if (member != null) {
+                member.member(peer.name())
+                        .ifPresent(each -> names.put(IpAddress.of(each.address().getAddress()), peer.name()));
+            }
+        }
+        names.keySet().removeIf(address -> StandInAddress.is(address.high()));
+        return Map.copyOf(names);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dunlin.nio;
 
+import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
 public final class HostAccess {
     private final Predicate<InetAddress> isOverlay;
     private final boolean listensOnHost;
+    private final HostFirewall firewall;
 
     // The system-wide providers are looked up on demand, because the first lookup fixes them for the whole JVM.
     private final Supplier<SelectorProvider> selectors;
@@ -27,10 +29,12 @@ public final class HostAccess {
     private HostAccess(
             Predicate<InetAddress> isOverlay,
             boolean listensOnHost,
+            HostFirewall firewall,
             Supplier<SelectorProvider> selectors,
             Supplier<AsynchronousChannelProvider> asynchronousChannels) {
         this.isOverlay = isOverlay;
         this.listensOnHost = listensOnHost;
+        this.firewall = firewall;
         this.selectors = selectors;
         this.asynchronousChannels = asynchronousChannels;
     }
@@ -44,6 +48,7 @@ public final class HostAccess {
         return new HostAccess(
                 Objects.requireNonNull(isOverlay, "isOverlay"),
                 true,
+                HostFirewall.NONE,
                 SelectorProvider::provider,
                 AsynchronousChannelProvider::provider);
     }
@@ -53,23 +58,29 @@ public final class HostAccess {
      * default. If it does not, connections from the same endpoint to that port on loopback still reach the listener.
      */
     public HostAccess withWildcardOnHost(boolean listensOnHost) {
-        return new HostAccess(isOverlay, listensOnHost, selectors, asynchronousChannels);
+        return new HostAccess(isOverlay, listensOnHost, firewall, selectors, asynchronousChannels);
+    }
+
+    /** Returns a copy whose traffic on the host passes through a firewall. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public HostAccess withFirewall(HostFirewall hostFirewall) {
+        return new HostAccess(isOverlay, listensOnHost, hostFirewall, selectors, asynchronousChannels);
     }
 
     /** Returns a copy that opens the host's selectable channels, pipes and selectors with the given provider. */
     public HostAccess withProvider(SelectorProvider provider) {
         Objects.requireNonNull(provider, "provider");
-        return new HostAccess(isOverlay, listensOnHost, () -> provider, asynchronousChannels);
+        return new HostAccess(isOverlay, listensOnHost, firewall, () -> provider, asynchronousChannels);
     }
 
     /** Returns a copy that opens the host's asynchronous channels with the given provider. */
     public HostAccess withProvider(AsynchronousChannelProvider provider) {
         Objects.requireNonNull(provider, "provider");
-        return new HostAccess(isOverlay, listensOnHost, selectors, () -> provider);
+        return new HostAccess(isOverlay, listensOnHost, firewall, selectors, () -> provider);
     }
 
     Routing routing(SocketHost sockets) {
-        return Routing.withHost(sockets, selectors.get(), isOverlay, listensOnHost);
+        return Routing.withHost(sockets, selectors.get(), isOverlay, listensOnHost, firewall);
     }
 
     AsynchronousChannelProvider asynchronousChannels() {

@@ -1,8 +1,11 @@
 package io.dunlin.agent.endpoint;
 
+import io.dunlin.agent.firewall.EndpointFirewall;
+import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.background.RestartingLoop;
@@ -21,18 +24,18 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final OverlayNetwork network;
     private final Endpoint endpoint;
     private final SocketHost sockets;
-    private final boolean listensOnHost;
+    private final EndpointFirewall firewall;
     private final Cidr[] subnets;
     private final List<Address> addresses;
     private final OverlayNames names;
     private final Thread watcher;
 
     /** Starts to watch the network's names. */
-    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, boolean listensOnHost) {
+    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall) {
         this.network = network;
         this.endpoint = endpoint;
         this.sockets = endpoint.socketHost();
-        this.listensOnHost = listensOnHost;
+        this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
         this.addresses = endpoint.spec().addresses().stream()
                 .map(each -> new Address(
@@ -43,7 +46,10 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         this.watcher = Thread.ofPlatform().daemon().name("dunlin-names").start(RestartingLoop.of(this::watch));
     }
 
-    /** Remembers the names that appear in the network, and reports if the endpoint loses its address. */
+    /**
+     * Remembers the names that appear in the network, applies changed rules to the host's connections, and reports if the
+     * endpoint loses its address.
+     */
     private void watch() {
         Optional<Zone> known = Optional.empty();
         try {
@@ -57,6 +63,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                             .forEach(service ->
                                     names.rememberService(service.spec().name()));
                 }
+                firewall.review();
                 endpoint.refusal()
                         .ifPresent(reason -> Console.log(
                                 Console.Level.ERROR,
@@ -90,8 +97,13 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     }
 
     @Override
-    public boolean listensOnHost() {
-        return listensOnHost;
+    public HostPolicy hostPolicy() {
+        return firewall.policy();
+    }
+
+    @Override
+    public HostFirewall firewall() {
+        return firewall;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.dunlin.agent.log.Console;
 import io.dunlin.agent.log.Progress;
 import io.dunlin.agent.node.AgentNode;
 import io.dunlin.agent.options.AgentOptions;
+import io.dunlin.agent.options.IgnoredSettings;
 import io.dunlin.agent.patch.JvmPatches;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
@@ -73,6 +74,8 @@ public final class Launcher {
         try {
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
+            IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
+                    .forEach(Console::warn);
             return new Launcher(instrumentation).start(options);
         } catch (ExecutionException
                 | IOException

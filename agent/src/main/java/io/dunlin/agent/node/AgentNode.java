@@ -2,6 +2,7 @@ package io.dunlin.agent.node;
 
 import io.dunlin.agent.endpoint.Attachment;
 import io.dunlin.agent.endpoint.EndpointOverlay;
+import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.log.Progress;
 import io.dunlin.agent.options.AgentOptions;
@@ -139,7 +140,9 @@ public final class AgentNode {
         setPolicy(network);
         Endpoint endpoint = attached.attach(service.map(wanted::service).orElse(wanted));
         attachment = attached;
-        var overlay = new EndpointOverlay(network, endpoint, options.listensOnHost());
+        var firewall = new EndpointFirewall(node, network, endpoint, options.host(), Console::warn);
+        resources.add(firewall);
+        var overlay = new EndpointOverlay(network, endpoint, firewall);
         resources.add(overlay);
 
         Optional<ControlSocket> control = new AgentControl(
@@ -167,7 +170,8 @@ public final class AgentNode {
         }
         summary = endpoint.spec().name() + " is "
                 + endpoint.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "))
-                + " on " + (network.spec().isEncrypted() ? "encrypted " : "") + "network " + networkName + "; "
+                + " on " + (network.spec().isEncrypted() ? "encrypted " : "") + "network " + networkName
+                + (options.host().isPrivate() ? ", private" : "") + "; "
                 + cluster.describe(node);
         return overlay;
     }
@@ -258,7 +262,7 @@ public final class AgentNode {
         NetworkSpec spec = network.spec();
         if (options.isEncrypted() && !spec.isEncrypted()) {
             throw new IOException(
-                    "network \"" + spec.name() + "\" is not encrypted, but the option encrypted requires it");
+                    "network \"" + spec.name() + "\" is not encrypted, but the option " + options.encryptionOption() + " requires it");
         }
         if (options.hasMulticast() && !network.options().hasMulticast()) {
             throw new IOException(

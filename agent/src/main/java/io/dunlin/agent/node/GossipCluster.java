@@ -96,6 +96,10 @@ final class GossipCluster implements Cluster {
         isOpen = risk.isPresent();
         if (isOpen) {
             Console.demote(" has no key: ");
+            Console.warn("without a key, anyone who can reach " + Objects.requireNonNull(gossip).listen()
+                    + " can join, take over names and replace access rules: run \"overlay-node keys create cluster.key\","
+                    + (file.isPresent() ? " and set gossip.keyFile" : " and add private,key-file=cluster.key")
+                    + " on all members");
         }
         if (options.state().isPresent() && plan.node().pools().stateFile() == null) {
             return plan.pools(
@@ -109,6 +113,10 @@ final class GossipCluster implements Cluster {
             throw new BadInput("option join cannot be combined with config: set gossip.join in the file");
         }
         GossipConfig gossip = plan.node().gossip();
+        if (options.host().isPrivate() && gossip != null && gossip.keyRing() == null) {
+            throw new BadInput("the option private needs the cluster's key: set gossip.keyFile in "
+                    + options.config().orElseThrow());
+        }
         InetAddress address =
                 Underlay.named(Objects.requireNonNull(plan.node().dataPath()).toString());
         if (gossip != null) {
@@ -135,7 +143,7 @@ final class GossipCluster implements Cluster {
             gossip = gossip.encrypted(KeyFile.read(options.keyFile().get()));
             SecretFile.warning(options.keyFile().get()).ifPresent(Console::warn);
         } else if (options.isEncrypted()) {
-            throw AgentOptions.missingKey();
+            throw options.missingKey();
         }
         Optional<InetAddress> given = options.address().isPresent()
                 ? Optional.of(Underlay.named(options.address().get().host()))

@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.TypedAddress;
@@ -28,7 +29,7 @@ import java.util.Optional;
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param access the access rules of that service, and the labels of the endpoint
- * @param isEncrypted whether the network must be encrypted
+ * @param isEncrypted whether the network must be encrypted, as it must for a private JVM
  * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
  * @param tokenFile a swarm's join token. Without {@code state}, the node is temporary
@@ -36,7 +37,7 @@ import java.util.Optional;
  * @param config the node's configuration file
  * @param address the underlay address or interface, with the gossip port or 0
  * @param subnets the network's subnets, which apply if this JVM creates it
- * @param listensOnHost whether a listener on the wildcard address also accepts connections on the host
+ * @param host how the JVM uses the host's networks
  * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  */
@@ -54,7 +55,7 @@ public record AgentOptions(
         Optional<Path> config,
         Optional<HostPort> address,
         List<Cidr> subnets,
-        boolean listensOnHost,
+        HostPolicy host,
         Duration timeout,
         Console.Level log) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -66,24 +67,22 @@ public record AgentOptions(
      */
     public static AgentOptions parse(String flag, Map<String, String> environment) {
         var values = new OptionValues(flag, environment);
+        HostPolicy host = HostOptions.parse(values);
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> hostName("endpoint", text)),
                 values.one(Option.NETWORK, text -> legalName("network", text)),
                 values.all(Option.JOIN, AgentOptions::member),
                 values.one(Option.SERVICE, text -> hostName("service", text)),
                 AccessOptions.parse(values),
-                values.one(Option.ENCRYPTED, text -> isFirst(text, "true", "false"))
-                        .orElse(false),
-                values.one(Option.MULTICAST, text -> isFirst(text, "true", "false"))
-                        .orElse(false),
+                values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
+                values.isTrue(Option.MULTICAST),
                 values.one(Option.KEY_FILE, AgentOptions::secretFile),
                 values.one(Option.TOKEN_FILE, AgentOptions::secretFile),
                 values.one(Option.STATE, AgentOptions::path),
                 values.one(Option.CONFIG, AgentOptions::path),
                 values.one(Option.ADDRESS, AgentOptions::address),
                 values.all(Option.SUBNET, Cidr::parse),
-                values.one(Option.LISTEN, text -> isFirst(text, "both", "overlay"))
-                        .orElse(true),
+                host,
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
         options.checkCombination(values);
@@ -126,9 +125,15 @@ public record AgentOptions(
     }
 
     /** Returns the error for an encrypted network in a cluster that has no key. */
-    public static BadInput missingKey() {
-        return new BadInput("an encrypted network needs the cluster's key: add key-file=FILE. To create one, run:"
-                + " (umask 077; head -c 32 /dev/urandom | base64 > cluster.key)");
+    public BadInput missingKey() {
+        return new BadInput("the option " + encryptionOption()
+                + " needs the cluster's key or a swarm's token: add key-file=FILE or token-file=FILE. To create a key,"
+                + " run: overlay-node keys create cluster.key");
+    }
+
+    /** Returns the name of the option that requires encryption, for error messages. */
+    public String encryptionOption() {
+        return (host.isPrivate() ? Option.PRIVATE : Option.ENCRYPTED).key();
     }
 
     /** Returns what the options require of the network with the given name. */
@@ -197,13 +202,6 @@ public record AgentOptions(
             }
         }
         return parsed;
-    }
-
-    private static boolean isFirst(String text, String first, String second) {
-        if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
-            throw new IllegalArgumentException("invalid value \"" + text + "\": expected " + first + " or " + second);
-        }
-        return text.equalsIgnoreCase(first);
     }
 
     private static Path secretFile(String text) {

@@ -11,6 +11,8 @@ enum Option {
     ALLOW_FROM("api:5432"),
     ALLOW_MODE("audit"),
     LABEL("team=ops"),
+    PRIVATE("true"),
+    HOST_PORT("8081"),
     ENCRYPTED("true"),
     MULTICAST("true"),
     KEY_FILE("cluster.key"),
@@ -47,10 +49,10 @@ enum Option {
 
     /** Returns whether the option may be given without a value, which then is {@code true}. */
     boolean isFlag() {
-        return this == ENCRYPTED || this == MULTICAST;
+        return this == PRIVATE || this == ENCRYPTED || this == MULTICAST;
     }
 
     boolean isRepeatable() {
-        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL;
+        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL || this == HOST_PORT;
     }
 }

@@ -37,8 +37,9 @@ final class OptionValues {
         }
         for (Option option : Option.values()) {
             String text = environment.getOrDefault(option.variable(), "").strip();
-            if (!text.isEmpty() && !has(option)) {
-                values.put(option, option.isRepeatable() ? words(text) : List.of(text));
+            List<String> given = option.isRepeatable() || text.isEmpty() ? words(text) : List.of(text);
+            if (!given.isEmpty() && !has(option)) {
+                values.put(option, given);
                 fromEnvironment.add(option);
             }
         }
@@ -65,11 +66,19 @@ final class OptionValues {
                 .or(() -> Arrays.stream(Option.values())
                         .filter(option -> option.name().startsWith(name + "_") && !has(option))
                         .findFirst());
-        // Unrelated names, such as DUNLIN_LAB, are as close to DUNLIN_LABEL as a misspelling.
-        if (similar.isPresent() && (similar.get() != Option.LABEL || name.startsWith(Option.LABEL.name()))) {
+        if (similar.isPresent() && !isUnrelated(name, similar.get())) {
             throw new BadInput("unknown environment variable " + variable + ": did you mean "
                     + similar.get().variable() + "?");
         }
+    }
+
+    /** Names such as {@code DUNLIN_LAB} and {@code DUNLIN_HOST} are as close to an option as a misspelling. */
+    private static boolean isUnrelated(String name, Option similar) {
+        return switch (similar) {
+            case LABEL -> !name.startsWith(Option.LABEL.name());
+            case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
+            default -> false;
+        };
     }
 
     private static List<String> words(String text) {
@@ -138,6 +147,19 @@ final class OptionValues {
     /** Returns the option's name as the user wrote it. */
     String source(Option option) {
         return fromEnvironment.contains(option) ? option.variable() : "option " + option.key();
+    }
+
+    /** Returns whether an option that is true or false is given and true. */
+    boolean isTrue(Option option) {
+        return one(option, text -> isFirst(text, "true", "false")).orElse(false);
+    }
+
+    /** Returns whether the text is the first of two possible values, ignoring case. */
+    static boolean isFirst(String text, String first, String second) {
+        if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
+            throw new IllegalArgumentException("invalid value \"" + text + "\": expected " + first + " or " + second);
+        }
+        return text.equalsIgnoreCase(first);
     }
 
     /** Parses the value of an option, as {@link #all} does. */

@@ -42,7 +42,7 @@ final class ChannelPatches implements PatchGroup {
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
-        HostAccess access = HostAccess.except(overlay::contains).withWildcardOnHost(overlay.listensOnHost());
+        HostAccess access = overlay.hostAccess();
         FileTransfer files = new FileTransfer();
         return Map.of(
                 SELECTABLE,

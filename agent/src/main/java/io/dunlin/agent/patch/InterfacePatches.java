@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * advertises from the list of interfaces, and would otherwise use the underlay without saying so. The node lists only
  * the host's interfaces.
  *
- * <p>In a network with multicast, the application's list has only {@code dunlin0} and loopback, as in a container. Coming
- * first is not enough there: JGroups prefers {@code eth0}, and otherwise takes any private address from a hash set, so
- * members would silently form their cluster on the underlay. The host's interfaces can still be found by name, index or
- * address.
+ * <p>In a private JVM, and in a network with multicast, the application's list
+ * has only {@code dunlin0} and loopback, as in a container.
+ * Coming first is not enough: Ignite advertises every address, and JGroups prefers {@code eth0}, so members would silently
+ * form their cluster on the underlay. The host's interfaces can still be found by name, index or address.
  */
 final class InterfacePatches implements PatchGroup {
     private static final String NAME = "dunlin0";
@@ -77,6 +77,7 @@ final class InterfacePatches implements PatchGroup {
             addresses.removeIf(own -> own.address().getAddress().length != Integer.BYTES);
         }
         boolean hasMulticast = overlay.sockets().udpSockets().hasMulticast();
+        boolean hidesHost = hasMulticast || overlay.hostPolicy().isPrivate();
         NetworkInterface added = requireNonNull(factory).create(NAME, INDEX, addresses, hasMulticast);
         List<InetAddress> own = Collections.list(added.getInetAddresses());
         InetAddress first = overlay.addresses().getFirst().address();
@@ -88,11 +89,11 @@ final class InterfacePatches implements PatchGroup {
                                 : Collections.enumeration(listing(
                                                 added,
                                                 Collections.list((Enumeration<?>) values[0]).stream(),
-                                                hasMulticast)
+hidesHost)
                                         .toList())),
                 Map.entry(
                         STREAM,
-                        values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hasMulticast)),
+                        values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hidesHost)),
                 Map.entry(BY_NAME, finding(added, List.of(NAME))),
                 Map.entry(BY_INDEX, finding(added, List.of(INDEX))),
                 // MulticastSocket.setInterface needs this in the agent's own sockets, and no underlay has these

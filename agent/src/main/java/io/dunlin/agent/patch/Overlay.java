@@ -1,5 +1,8 @@
 package io.dunlin.agent.patch;
 
+import io.dunlin.agent.firewall.HostPolicy;
+import io.dunlin.nio.HostAccess;
+import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.net.InetAddress;
 import java.util.List;
@@ -22,8 +25,21 @@ public interface Overlay {
     /** Returns the size in bytes of the largest IP packet on the overlay. */
     int mtu();
 
-    /** Returns whether a listener on the wildcard address also accepts connections on the host. */
-    boolean listensOnHost();
+    /** Returns how the JVM uses the host's networks. */
+    HostPolicy hostPolicy();
+
+    /** Returns the firewall that applies that policy and the access rules. */
+    HostFirewall firewall();
+
+    /** Returns whether every listener on the wildcard address also listens on all addresses of the host. */
+    default boolean listensOnHost() {
+        return hostPolicy().wildcard() == HostFirewall.Exposure.ALL;
+    }
+
+    /** Returns the access of the JVM's channels to the host. */
+    default HostAccess hostAccess() {
+        return HostAccess.except(this::contains).withWildcardOnHost(listensOnHost()).withFirewall(firewall());
+    }
 
     /** Returns whether the address is in one of the overlay's subnets. */
     boolean contains(InetAddress address);

@@ -100,7 +100,8 @@ final class DualAcceptor implements Closeable {
         if (!(isOverlayReady && prefersOverlay) && awaitHost(isOverlayReady ? 0 : nanos, isTimed)) {
             prefersOverlay = true;
             try {
-                return router.accept(host);
+                SocketDelegate connection = router.accept(host);
+                return router.admit(connection) ? connection : null;
             } catch (SocketTimeoutException nothingPending) {
                 return null;
             }

@@ -7,16 +7,20 @@ import java.lang.ref.Cleaner.Cleanable;
 import java.lang.ref.Reference;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketImpl;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The platform implementation of a {@link java.net.ServerSocket} under the agent. It listens on the side that has the
  * bound address. With the wildcard address it listens on both sides with one port number, unless the option
- * {@code listen=overlay} keeps it off the host. A failed bind leaves the socket unbound on both sides. Thread-safe.
+ * {@code listen=overlay} keeps it off the host, or {@code private} confines it to the host's loopback address. A failed bind
+ * leaves the socket unbound on both sides. Thread-safe.
  */
 class RoutedServerSocket extends ForwardingSocket {
     /** How many ephemeral ports of the host are tried in the search for one that is also free on the overlay. */
@@ -50,7 +54,7 @@ class RoutedServerSocket extends ForwardingSocket {
 
     @Override
     protected final void bind(InetAddress local, int localPort) throws IOException {
-        Routing.Side side = router.listenerSide(local);
+        Routing.Side side = router.routing().listenerSide(new InetSocketAddress(local, localPort));
         synchronized (lock) {
             requireOpen();
             if (localport != 0) {
@@ -70,7 +74,15 @@ class RoutedServerSocket extends ForwardingSocket {
                 bindBoth(local, localPort);
             }
             use(current());
+            if (side == Routing.Side.BOTH) {
+                address = local; // The host's socket may be bound to loopback.
+            }
         }
+    }
+
+    private void bindHost(InetAddress wildcard, int localPort) throws IOException {
+        InetSocketAddress onHost = router.routing().hostAddress(new InetSocketAddress(wildcard, localPort));
+        current().bind(onHost.getAddress(), localPort);
     }
 
     private SocketDelegate bindOverlay(InetAddress local, int localPort) throws IOException {
@@ -88,22 +100,28 @@ class RoutedServerSocket extends ForwardingSocket {
                 throw e;
             }
             // The overlay has no SO_REUSEPORT, so the first of the listeners on a port gets all of its connections.
-            current().bind(wildcard, localPort);
+            bindHost(wildcard, localPort);
             return;
         }
         try {
-            current().bind(wildcard, localPort);
+            try {
+                bindHost(wildcard, localPort);
+                alsoOnOverlay = overlay;
+            } catch (BindException refusal) {
+                router.routing().onHostRefused(new InetSocketAddress(wildcard, localPort), refusal);
+                current().close();
+                use(overlay);
+            }
         } catch (IOException e) {
             overlay.closeAfter(e);
-            throw e instanceof BindException refusal ? Routing.hostRefused(refusal, localPort) : e;
+            throw e;
         }
-        alsoOnOverlay = overlay;
     }
 
     /** Lets the host choose the port, so that its range of ephemeral ports applies. */
     private void bindBothToAnyPort(InetAddress wildcard) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            current().bind(wildcard, 0);
+            bindHost(wildcard, 0);
             try {
                 alsoOnOverlay = bindOverlay(wildcard, current().localPort());
                 return;
@@ -151,8 +169,21 @@ class RoutedServerSocket extends ForwardingSocket {
     }
 
     private SocketDelegate acceptOnOneSide() throws IOException {
-        current().impl().setOption(SO_TIMEOUT, timeoutMillis);
-        return router.accept(current());
+        int timeout = timeoutMillis;
+        long start = System.nanoTime();
+        for (int remaining = timeout; ; ) {
+            current().impl().setOption(SO_TIMEOUT, remaining);
+            SocketDelegate connection = router.accept(current());
+            if (router.admit(connection)) {
+                return connection;
+            }
+            if (timeout != 0) {
+                remaining = (int) Math.max(0, timeout - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+                if (remaining == 0) {
+                    throw new SocketTimeoutException("Accept timed out");
+                }
+            }
+        }
     }
 
     /** Keeps SO_TIMEOUT from the delegates, because a {@link DualAcceptor} applies it to both sides together. */

@@ -1,6 +1,7 @@
 package io.dunlin.agent.sockets;
 
 import io.dunlin.agent.patch.Caller;
+import io.dunlin.nio.routing.HostFirewall;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -84,6 +85,10 @@ class RoutedSocket extends ForwardingSocket {
         if (isOverlay && Caller.isAgentBehindJdk()) {
             remote = requested;
             isOverlay = false;
+        }
+        HostFirewall firewall = router.routing().firewall();
+        if (!isOverlay && !remote.isUnresolved() && firewall.isWatched(remote.getAddress()) && !Caller.isAgentBehindJdk()) {
+            firewall.checkDestination(0, remote);
         }
         SocketDelegate chosen = choose(remote, isOverlay);
         chosen.connect(remote, timeoutMillis);

@@ -68,7 +68,7 @@ public final class SocketPatches implements PatchGroup {
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         PlatformSockets sockets = Objects.requireNonNull(platform, "prepare must be called first");
-        HostAccess access = HostAccess.except(overlay::contains).withWildcardOnHost(overlay.listensOnHost());
+        HostAccess access = overlay.hostAccess();
         var hooks = new Hooks(
                 sockets, new SocketRouter(overlay, sockets), OverlaySelectorProvider.of(overlay.sockets(), access));
         return Map.of(

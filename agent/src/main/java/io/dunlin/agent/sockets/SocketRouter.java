@@ -9,6 +9,7 @@ import java.lang.ref.Cleaner;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
@@ -30,12 +31,12 @@ final class SocketRouter {
     SocketRouter(Overlay overlay, PlatformSockets platform) {
         this.overlay = overlay;
         this.routing = Routing.withHost(
-                overlay.sockets(), SelectorProvider.provider(), overlay::contains, overlay.listensOnHost());
+                overlay.sockets(), SelectorProvider.provider(), overlay::contains, overlay.listensOnHost(), overlay.firewall());
         this.platform = platform;
     }
 
-    Routing.Side listenerSide(InetAddress local) {
-        return routing.listenerSide(local);
+    Routing routing() {
+        return routing;
     }
 
     boolean isOverlayClosed() {
@@ -131,6 +132,24 @@ final class SocketRouter {
         SocketDelegate connection = listener.isOverlay() ? newOverlaySocket(false) : newHostSocket(false);
         listener.accept(connection);
         return connection;
+    }
+
+    /** Returns whether the program gets an accepted connection, and closes the connection if it does not. */
+    boolean admit(SocketDelegate connection) throws IOException {
+        if (connection.isOverlay()) {
+            return true;
+        }
+        var local = new InetSocketAddress(
+                (InetAddress) connection.impl().getOption(SocketOptions.SO_BINDADDR), connection.localPort());
+        InetAddress client = Objects.requireNonNull(connection.address());
+        boolean isAdmitted = routing.admitConnection(local, client, connection, each -> {
+            each.shutdownInput();
+            each.shutdownOutput();
+        });
+        if (!isAdmitted) {
+            connection.close();
+        }
+        return isAdmitted;
     }
 
     /**

@@ -3,13 +3,16 @@ package io.dunlin.agent.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.node.AccessPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +25,7 @@ class AgentOptionsTest {
         assertThat(options.name()).isEmpty();
         assertThat(options.join()).isEmpty();
         assertThat(options.isEncrypted()).isFalse();
-        assertThat(options.listensOnHost()).isTrue();
+        assertThat(options.host()).isEqualTo(new HostPolicy(false, Exposure.ALL, Set.of()));
         assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
         assertThat(options.log()).isEqualTo(Console.Level.WARN);
     }
@@ -59,7 +62,7 @@ class AgentOptionsTest {
         assertThat(environment).isEqualTo(flag);
         assertThat(flag.join(7946)).containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
         assertThat(flag.isEncrypted()).isTrue();
-        assertThat(flag.listensOnHost()).isFalse();
+        assertThat(flag.host().wildcard()).isEqualTo(Exposure.NONE);
         assertThat(flag.address()).contains(new HostPort("eth0", 9000));
         assertThat(flag.mayNameHosts()).isTrue();
     }
@@ -89,6 +92,18 @@ class AgentOptionsTest {
     }
 
     @Test
+    void privateRequiresEncryptionAndKeepsListenersOnLoopback() {
+        AgentOptions flag = AgentOptions.parse("private,encrypted=false,key-file=k,host-port=80,host-port=8081", Map.of());
+
+        assertThat(flag.isEncrypted()).isTrue();
+        assertThat(flag.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of(80, 8081)));
+        assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_PRIVATE", "true", "DUNLIN_HOST_PORT", "80, 8081")))
+                .isEqualTo(flag);
+        assertThat(AgentOptions.parse("private,token-file=t,listen=overlay", Map.of()).host())
+                .isEqualTo(new HostPolicy(true, Exposure.NONE, Set.of()));
+    }
+
+    @Test
     void theFlagReplacesAVariable() {
         AgentOptions options = AgentOptions.parse("join=10.1.0.1,state=~/s", Map.of("DUNLIN_JOIN", "not valid!"));
 
@@ -110,6 +125,8 @@ class AgentOptionsTest {
         "ENCRYPT,ENCRYPTED",
         "NETWORKS,NETWORK",
         "LABELS,LABEL",
+        "PRIVAT,PRIVATE",
+        "HOST_PORTS,HOST_PORT",
         "ALLOWFROM,ALLOW_FROM",
         "ALLOW,ALLOW_FROM"
     })
@@ -120,7 +137,7 @@ class AgentOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TASK", "TASK_ID", "DEMO_OUTSIDE", "LAB", "LAB_PREFIX", "0", "HOME", "SERVICE_HOST", "PORT", "KEY"})
+    @CsvSource({"TASK", "TASK_ID", "DEMO_OUTSIDE", "LAB", "LAB_PREFIX", "0", "HOME", "SERVICE_HOST", "PORT", "KEY", "HOST", "HTTP_PORT", "PRIVATE_KEY"})
     void otherVariablesAreIgnored(String name) {
         assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_" + name, "x")))
                 .isEqualTo(AgentOptions.parse("key-file=k", Map.of()));
@@ -151,6 +168,11 @@ class AgentOptionsTest {
             wait=-1s                       | invalid duration
             log=loud                       | expected error, warn, info or debug
             encrypted                      | add key-file=FILE
+            private                        | the option private needs the cluster's key
+            private,key-file=k,listen=both | contradicts option private
+            private,key-file=k,host-port=0 | expected 1 to 65535
+            private,key-file=k,host-port=80,81 | host-port=A,host-port=B
+            host-port=80                   | has no effect
             token-file=t,subnet=10.1.0.0/24 | cannot be combined with option token-file
             token-file=t,state=s,key-file=k | cannot be combined with option token-file
             allow-from=api                 | add service=NAME

@@ -3,6 +3,8 @@ package io.dunlin.agent.patch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.dunlin.agent.firewall.HostPolicy;
+import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -97,8 +99,13 @@ class OverlayNamesTest {
         }
 
         @Override
-        public boolean listensOnHost() {
-            return true;
+        public HostPolicy hostPolicy() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public HostFirewall firewall() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous server channel that listens on the overlay, on the host or on both, depending on its address. It
- * always owns a channel of the JDK, which stores the options and does all of the work unless the overlay is involved.
+ * always owns a channel of the JDK, which stores the options and does all of the work if it is bound to loopback.
  * Thread-safe.
  */
 public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
@@ -38,11 +38,14 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     private volatile AsynchronousServerSocketChannel host;
     private volatile @Nullable Listener listener;
 
-    /** The state of a channel that listens on the overlay. */
-    private record Listener(
-            ServerSocketChannel overlay,
-            Poller.Watch watch,
-            @Nullable HostAcceptor host) {}
+    /**
+     * The state of a channel whose accepts are not left to the JDK. It has at least one of the two networks.
+     *
+     * @param local the address that the program sees, which may be wider than the one that is bound on the host
+     */
+    private record Listener(SocketAddress local, @Nullable OverlayPort overlay, @Nullable HostAcceptor host) {}
+
+    private record OverlayPort(ServerSocketChannel channel, Poller.Watch watch) {}
 
     private RoutedServerChannel(ChannelGroup group) throws IOException {
         super(group.provider());
@@ -68,19 +71,20 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     public AsynchronousServerSocketChannel bind(@Nullable SocketAddress local, int backlog) throws IOException {
         InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
         Routing routing = group.networks().routing();
-        Routing.Side side = routing.listenerSide(address.getAddress());
+        Routing.Side side = routing.listenerSide(address);
         synchronized (lock) {
             if (getLocalAddress() != null) {
                 throw new AlreadyBoundException();
             }
             if (side == Routing.Side.OVERLAY) {
-                listen(bindOverlay(address, backlog), null);
+                listen(bindOverlay(address, backlog));
             } else if (side == Routing.Side.HOST || routing.sockets().isClosed()) {
-                host.bind(address, backlog);
+                host.bind(routing.hostAddress(address), backlog);
+                if (!hostAddress().getAddress().isLoopbackAddress()) {
+                    listener = new Listener(hostAddress(), null, new HostAcceptor(host, accepts::retry));
+                }
             } else {
-                ServerSocketChannel overlay =
-                        address.getPort() == 0 ? bindBothToFreePort(address, backlog) : bindBoth(address, backlog);
-                listen(overlay, new HostAcceptor(host, accepts::retry));
+                listen(address.getPort() == 0 ? bindBothToFreePort(address, backlog) : bindBoth(address, backlog));
             }
         }
         if (listener == null) {
@@ -91,21 +95,31 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
 
     private ServerSocketChannel bindBoth(InetSocketAddress address, int backlog) throws IOException {
         ServerSocketChannel overlay = bindOverlay(address, backlog);
+        Routing routing = group.networks().routing();
         try {
-            host.bind(address, backlog);
+            try {
+                host.bind(routing.hostAddress(address), backlog);
+            } catch (BindException refused) {
+                routing.onHostRefused(address, refused);
+            }
             return overlay;
         } catch (IOException e) {
             overlay.close();
-            throw e instanceof BindException refused ? Routing.hostRefused(refused, address.getPort()) : e;
+            throw e;
         }
+    }
+
+    /** Returns the address of the JDK's channel, which must be bound. */
+    private InetSocketAddress hostAddress() throws IOException {
+        return (InetSocketAddress) Objects.requireNonNull(host.getLocalAddress());
     }
 
     /** Lets the kernel choose ports until one is also free on the overlay. */
     private ServerSocketChannel bindBothToFreePort(InetSocketAddress address, int backlog) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            host.bind(address, backlog);
+            host.bind(group.networks().routing().hostAddress(address), backlog);
             try {
-                return bindOverlay((InetSocketAddress) Objects.requireNonNull(host.getLocalAddress()), backlog);
+                return bindOverlay(new InetSocketAddress(address.getAddress(), hostAddress().getPort()), backlog);
             } catch (IOException e) {
                 AsynchronousServerSocketChannel bound = host;
                 try (bound) {
@@ -131,8 +145,15 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         }
     }
 
-    private void listen(ServerSocketChannel overlay, @Nullable HostAcceptor acceptor) {
-        listener = new Listener(overlay, group.poller().watch(overlay, _ -> accepts.retry()), acceptor);
+    /** Starts to accept on the overlay, and also on the host if the JDK's channel is bound. */
+    private void listen(ServerSocketChannel overlay) throws IOException {
+        boolean isOnHost = host.getLocalAddress() != null;
+        listener = new Listener(
+                isOnHost && hostAddress().getAddress().isAnyLocalAddress()
+                        ? hostAddress()
+                        : Objects.requireNonNull(overlay.getLocalAddress()),
+                new OverlayPort(overlay, group.poller().watch(overlay, _ -> accepts.retry())),
+                isOnHost ? new HostAcceptor(host, accepts::retry) : null);
     }
 
     // ------------------------------------------------------------------ accepting
@@ -169,11 +190,13 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
 
     private boolean tryAccept(Listener current, Completion<AsynchronousSocketChannel> completion) throws IOException {
         HostAcceptor acceptor = current.host();
-        AsynchronousSocketChannel accepted = acceptor == null ? null : acceptor.poll();
+        AsynchronousSocketChannel accepted = acceptor == null ? null : acceptFromHost(acceptor);
+        OverlayPort overlay = current.overlay();
         // A listener on both networks keeps serving the host after the endpoint is closed.
         if (accepted == null
+                && overlay != null
                 && (acceptor == null || !group.networks().routing().sockets().isClosed())) {
-            accepted = acceptFromOverlay(current);
+            accepted = acceptFromOverlay(overlay);
         }
         if (accepted != null && group.isShutdown()) {
             accepted.close();
@@ -183,10 +206,23 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         return accepted != null;
     }
 
-    private @Nullable AsynchronousSocketChannel acceptFromOverlay(Listener current) throws IOException {
-        SocketChannel accepted = current.overlay().accept();
+    private @Nullable AsynchronousSocketChannel acceptFromHost(HostAcceptor acceptor) throws IOException {
+        Routing routing = group.networks().routing();
+        for (var accepted = acceptor.poll(); accepted != null; accepted = acceptor.poll()) {
+            var here = (InetSocketAddress) Objects.requireNonNull(accepted.getLocalAddress());
+            var client = (InetSocketAddress) Objects.requireNonNull(accepted.getRemoteAddress());
+            if (routing.admitConnection(here, client.getAddress(), accepted, each -> each.shutdownInput().shutdownOutput())) {
+                return accepted;
+            }
+            accepted.close();
+        }
+        return null;
+    }
+
+    private @Nullable AsynchronousSocketChannel acceptFromOverlay(OverlayPort overlay) throws IOException {
+        SocketChannel accepted = overlay.channel().accept();
         if (accepted == null) {
-            current.watch().arm(SelectionKey.OP_ACCEPT);
+            overlay.watch().arm(SelectionKey.OP_ACCEPT);
             return null;
         }
         var connection = new OverlayConnection(group, accepted);
@@ -203,10 +239,9 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     @Override
     public @Nullable SocketAddress getLocalAddress() throws IOException {
         synchronized (lock) {
+            SocketAddress onHost = host.getLocalAddress(); // This call also fails if the channel is closed.
             Listener current = listener;
-            return current == null || current.host() != null
-                    ? host.getLocalAddress()
-                    : current.overlay().getLocalAddress();
+            return current == null ? onHost : current.local();
         }
     }
 
@@ -216,8 +251,8 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             host.setOption(name, value);
             options.put(name, value);
             Listener current = listener;
-            if (current != null) {
-                options.applyTo(current.overlay());
+            if (current != null && current.overlay() != null) {
+                options.applyTo(current.overlay().channel());
             }
             return this;
         }
@@ -250,7 +285,9 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             }
             Listener current = listener;
             if (current != null) {
-                current.overlay().close();
+                if (current.overlay() != null) {
+                    current.overlay().channel().close();
+                }
                 if (current.host() != null) {
                     current.host().close();
                 }
@@ -264,6 +301,6 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     @Override
     public String toString() {
         Listener current = listener;
-        return current == null || current.host() != null ? host.toString() : "Asynchronous" + current.overlay();
+        return current == null || current.overlay() == null || current.host() != null ? host.toString() : "Asynchronous" + current.overlay().channel();
     }
 }

@@ -68,7 +68,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             // A client that lets the system choose its port must not fail because of the overlay.
             boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
             if ((isAnyLocal && routing.hasHost())
-                    || routing.listenerSide(address.getAddress()) != Routing.Side.OVERLAY) {
+                    || routing.listenerSide(address) != Routing.Side.OVERLAY) {
                 delegate.bind(address);
             } else {
                 boundOverlay = openOverlay(address);
@@ -131,12 +131,14 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             if (hasChosen || !isOpen()) {
                 return;
             }
-            boolean isOnOverlay = routing.connectsOnOverlay(Networks.check(remote));
+            InetSocketAddress destination = Networks.check(remote);
+            boolean isOnOverlay = routing.connectsOnOverlay(destination);
             hasChosen = true;
             try {
                 if (isOnOverlay) {
                     chooseOverlay();
                 } else {
+                    routing.firewall().checkDestination(0, destination);
                     chooseHost();
                 }
             } catch (IOException e) {

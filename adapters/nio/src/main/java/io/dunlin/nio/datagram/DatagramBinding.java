@@ -4,6 +4,7 @@ import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_REUSEADDR;
 import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
+import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.tcp.Loopback;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Binding opens the ports on which the channel listens. A port on the other network is opened by the first datagram
  * to that network, and accepts only {@linkplain KnownPeers replies} unless the channel is a client, which is one that
- * has specified neither a local address nor a port.
+ * has specified neither a local address nor a port. From the host's networks, a datagram that is not a reply must also
+ * pass the {@link HostFirewall}.
  */
 final class DatagramBinding {
     private static final InetAddress ANY_IPV4 = InetAddress.ofLiteral("0.0.0.0");
@@ -40,10 +42,14 @@ final class DatagramBinding {
     private final MulticastRoute multicastRoute;
     private final MulticastState multicast;
 
+    /** The destinations on the host whose datagrams the firewall would refuse if they were not replies. */
+    private final KnownPeers contacted = new KnownPeers();
+
     // Written while holding this object's monitor.
     private volatile @Nullable InetSocketAddress local;
     private volatile @Nullable UdpSocket overlay;
     private volatile boolean isOnHost;
+    private volatile int hostPort;
     private volatile @Nullable KnownPeers overlayPeers;
     private volatile @Nullable KnownPeers hostPeers;
     private boolean isClient;
@@ -98,7 +104,13 @@ final class DatagramBinding {
             return false; // The program would mistake this datagram for authenticated traffic of the overlay.
         }
         KnownPeers peers = isFromOverlay ? overlayPeers : hostPeers;
-        return peers == null || peers.accepts(sender);
+        if (peers != null && !peers.accepts(sender)) {
+            return false;
+        }
+        return isFromOverlay
+                || sender.isLoopbackAddress()
+                || contacted.contains(sender)
+                || routing.firewall().admitDatagram(hostPort, sender);
     }
 
     /** Returns whether a datagram to the given destination uses the overlay. */
@@ -124,7 +136,7 @@ final class DatagramBinding {
         InetSocketAddress wanted = address == null ? wildcard(0) : address;
         boolean isWildcard = wanted.getAddress().isAnyLocalAddress();
         isClient = isWildcard && wanted.getPort() == 0;
-        Routing.Side side = listenerSide(wanted.getAddress());
+        Routing.Side side = listenerSide(wanted);
         boolean isOverlayDown = routing.hasHost() && routing.sockets().isClosed();
         if (side == Routing.Side.HOST || (isOverlayDown && (side == Routing.Side.BOTH || isClient))) {
             local = bindHost(wanted, side == Routing.Side.OVERLAY);
@@ -137,12 +149,13 @@ final class DatagramBinding {
         }
     }
 
-    private Routing.Side listenerSide(InetAddress address) {
+    private Routing.Side listenerSide(InetSocketAddress wanted) {
+        InetAddress address = wanted.getAddress();
         if (address.isAnyLocalAddress()) {
-            return hasHostGroup ? Routing.Side.BOTH : routing.listenerSide(address);
+            return hasHostGroup ? Routing.Side.BOTH : routing.listenerSide(wanted);
         }
         if (!multicastRoute.isOnBothNetworks(address)) {
-            return routing.listenerSide(address);
+            return routing.listenerSide(wanted);
         }
         // A port for a group is useless on the host until the channel joins there, but broadcasts need no membership.
         boolean needsHost = address.isMulticastAddress() ? hasHostGroup : routing.listensOnHost();
@@ -152,14 +165,17 @@ final class DatagramBinding {
     private InetSocketAddress bindBoth(InetSocketAddress wanted) throws IOException {
         UdpSocket opened = openOverlay(wanted);
         try {
-            InetSocketAddress bound = bindHost(wanted, false);
+            InetSocketAddress bound = wanted;
+            try {
+                // Even a port for loopback has the wildcard address, because it must also send to other hosts.
+                bound = bindHost(wanted, false);
+            } catch (BindException refused) {
+                routing.onHostRefused(wanted, refused);
+            }
             use(opened);
             return bound;
         } catch (IOException | RuntimeException e) {
             opened.close();
-            if (e instanceof BindException refused) {
-                throw Routing.hostRefused(refused, wanted.getPort());
-            }
             throw e;
         }
     }
@@ -191,6 +207,7 @@ final class DatagramBinding {
     private InetSocketAddress bindHost(InetSocketAddress address, boolean isForRepliesOnly) throws IOException {
         host.bind(address);
         hostPeers = isForRepliesOnly ? new KnownPeers() : null;
+        hostPort = hostAddress().getPort();
         isOnHost = true;
         readiness.attachHost(host);
         changed.run();
@@ -278,10 +295,20 @@ final class DatagramBinding {
         return current;
     }
 
-    /** Binds the port on the host if necessary, and lets it accept replies from the destination. */
-    void prepareHost(InetAddress destination) throws IOException {
+    /**
+     * Binds the port on the host if necessary, and lets it accept replies from the destination.
+     *
+     * @throws SocketException if the firewall forbids the destination
+     */
+    void prepareHost(InetSocketAddress remote) throws IOException {
         if (!isOnHost) {
             addHostPort();
+        }
+        InetAddress destination = remote.getAddress();
+        HostFirewall firewall = routing.firewall();
+        firewall.checkDestination(hostPort, remote);
+        if (!destination.isLoopbackAddress() && !firewall.wouldAdmitDatagram(hostPort, destination)) {
+            contacted.remember(destination);
         }
         KnownPeers peers = hostPeers;
         if (peers != null) {

@@ -164,7 +164,7 @@ final class DatagramTransport {
             return isSent;
         }
         setWaitingForOverlay(false);
-        binding.prepareHost(remote.getAddress());
+        binding.prepareHost(remote);
         return host.send(data, remote) > 0 || !data.hasRemaining();
     }
 
@@ -189,7 +189,7 @@ final class DatagramTransport {
             host.disconnect();
             connection = new Connection(new InetSocketAddress(source, overlay.localPort()), remote, true);
         } else {
-            binding.prepareHost(remote.getAddress());
+            binding.prepareHost(remote);
             if (host.isConnected()) {
                 host.socket().connect(remote); // Unlike the channel, its socket can replace the peer.
             } else {

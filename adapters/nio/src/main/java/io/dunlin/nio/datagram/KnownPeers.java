@@ -28,12 +28,10 @@ final class KnownPeers {
 
     /** Accepts replies to a datagram that is sent to the given address. */
     synchronized void add(InetAddress destination, UdpSockets overlay) throws SocketException {
-        if (acceptsAll || peers.put(destination, true) != null) {
+        if (acceptsAll || contains(destination)) {
             return;
         }
-        if (peers.size() > MAX_PEERS) {
-            peers.pollFirstEntry();
-        }
+        remember(destination);
         // A reply over loopback may come from another loopback address, and a reply to a group from any address.
         acceptsLoopback |= destination.isLoopbackAddress() || destination.isAnyLocalAddress();
         acceptsAll = destination.isMulticastAddress()
@@ -41,8 +39,20 @@ final class KnownPeers {
                 || broadcastAddresses().contains(destination);
     }
 
+    /** Records exactly this address, even if it is a group. */
+    synchronized void remember(InetAddress destination) {
+        if (peers.put(destination, true) == null && peers.size() > MAX_PEERS) {
+            peers.pollFirstEntry();
+        }
+    }
+
+    /** Returns whether exactly this address is recorded. */
+    synchronized boolean contains(InetAddress address) {
+        return peers.get(address) != null;
+    }
+
     synchronized boolean accepts(InetAddress sender) {
-        return acceptsAll || (acceptsLoopback && sender.isLoopbackAddress()) || peers.get(sender) != null;
+        return acceptsAll || (acceptsLoopback && sender.isLoopbackAddress()) || contains(sender);
     }
 
     private Set<InetAddress> broadcastAddresses() throws SocketException {

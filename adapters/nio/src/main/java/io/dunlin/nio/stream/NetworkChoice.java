@@ -103,7 +103,11 @@ final class NetworkChoice {
             throw link.isConnected() ? new AlreadyConnectedException() : new ConnectionPendingException();
         }
         HostLink onHost = host;
-        if (onHost != null && routing.connectsOnOverlay(remote)) {
+        boolean isOnOverlay = routing.connectsOnOverlay(remote);
+        if (!isOnOverlay) {
+            routing.firewall().checkDestination(0, remote);
+        }
+        if (onHost != null && isOnOverlay) {
             if (link instanceof HostLink) {
                 moveTo(newOverlayLink(), link.local());
             }

@@ -1,6 +1,7 @@
 package io.dunlin.nio.stream;
 
 import static java.nio.channels.SelectionKey.OP_ACCEPT;
+import static java.util.Objects.requireNonNull;
 
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.OverlaySelectable;
@@ -108,28 +109,39 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             InetSocketAddress wanted = Addresses.local(address, family);
             int capacity = backlog < 1 ? DEFAULT_BACKLOG : backlog;
             ServerSocketChannel onHost = host;
-            Routing.Side side = routing.listenerSide(wanted.getAddress());
+            Routing.Side side = routing.listenerSide(wanted);
             if (onHost == null || side == Routing.Side.OVERLAY) {
                 local = new InetSocketAddress(wanted.getAddress(), overlay.listen(wanted, capacity));
-                host = null;
-                if (onHost != null) {
-                    onHost.close();
-                }
+                leaveHost();
                 return this;
             }
             onHost.configureBlocking(false);
             if (side == Routing.Side.BOTH && !routing.sockets().isClosed()) {
                 bindBoth(onHost, wanted, capacity);
             } else {
-                onHost.bind(wanted, capacity);
+                onHost.bind(routing.hostAddress(wanted), capacity);
             }
-            local = (InetSocketAddress) onHost.getLocalAddress();
+            var bound = (InetSocketAddress) onHost.getLocalAddress();
+            if (bound == null) {
+                leaveHost();
+                return this;
+            }
+            boolean isNarrowed = side == Routing.Side.BOTH && !bound.getAddress().isAnyLocalAddress();
+            local = isNarrowed ? new InetSocketAddress(wanted.getAddress(), bound.getPort()) : bound;
             readiness.attachHost(onHost);
         }
         return this;
     }
 
-    /** Binds one port on both networks. */
+    private void leaveHost() throws IOException {
+        ServerSocketChannel onHost = host;
+        host = null;
+        if (onHost != null) {
+            onHost.close();
+        }
+    }
+
+    /** Binds one port on both networks, or only on the overlay if the host refuses a port that is optional there. */
     private void bindBoth(ServerSocketChannel onHost, InetSocketAddress wanted, int backlog) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -155,8 +167,10 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     /** Binds the overlay first, because only that binding can be undone. */
     private void bindPort(ServerSocketChannel onHost, InetSocketAddress address, int backlog, boolean mayShare)
             throws IOException {
+        boolean isOnOverlay = false;
         try {
             overlay.listen(address, backlog);
+            isOnOverlay = true;
         } catch (BindException e) {
             // The overlay cannot share a port, so its first listener keeps it. Programs with one listener per thread
             // must still start.
@@ -165,12 +179,17 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             }
         }
         try {
-            onHost.bind(address, backlog);
+            try {
+                onHost.bind(routing.hostAddress(address), backlog);
+            } catch (BindException refused) {
+                if (!isOnOverlay) {
+                    throw refused;
+                }
+                routing.onHostRefused(address, refused);
+                local = address;
+            }
         } catch (IOException | RuntimeException e) {
             overlay.stop();
-            if (e instanceof BindException refused) {
-                throw Routing.hostRefused(refused, address.getPort());
-            }
             throw e;
         }
     }
@@ -256,7 +275,16 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         isHostNext = false;
         ServerSocketChannel onHost = host;
         SocketChannel accepted = onHost == null ? null : onHost.accept();
-        return accepted == null ? null : new OverlaySocketChannel(provider(), accepted, routing);
+        if (accepted == null) {
+            return null;
+        }
+        var here = (InetSocketAddress) requireNonNull(accepted.getLocalAddress());
+        var client = (InetSocketAddress) requireNonNull(accepted.getRemoteAddress());
+        if (!routing.admitConnection(here, client.getAddress(), accepted, each -> each.shutdownInput().shutdownOutput())) {
+            accepted.close();
+            return null;
+        }
+        return new OverlaySocketChannel(provider(), accepted, routing);
     }
 
     private @Nullable SocketChannel pollOverlay() {

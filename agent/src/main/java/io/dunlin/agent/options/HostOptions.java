@@ -1,0 +1,45 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.agent.firewall.HostPolicy;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.nio.routing.HostFirewall.Exposure;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses the options that say how the JVM uses the host's networks: {@code private}, {@code listen} and {@code host-port}. */
+final class HostOptions {
+    private static final int MAX_PORT = 65_535;
+
+    private HostOptions() {}
+
+    /**
+     * Returns the policy that the options describe.
+     *
+     * @throws BadInput if a value is invalid, or contradicts another
+     */
+    static HostPolicy parse(OptionValues values) {
+        boolean isPrivate = values.isTrue(Option.PRIVATE);
+        Optional<Exposure> listen = values.one(
+                Option.LISTEN, text -> OptionValues.isFirst(text, "both", "overlay") ? Exposure.ALL : Exposure.NONE);
+        Exposure wildcard = listen.orElse(isPrivate ? Exposure.LOOPBACK : Exposure.ALL);
+        List<Integer> ports = values.all(Option.HOST_PORT, HostOptions::port);
+        if (isPrivate && wildcard == Exposure.ALL) {
+            throw new BadInput(values.source(Option.LISTEN) + " is \"both\", which contradicts "
+                    + values.source(Option.PRIVATE) + ": remove it, and open single ports with host-port=PORT");
+        }
+        if (!ports.isEmpty() && wildcard == Exposure.ALL) {
+            throw new BadInput(values.source(Option.HOST_PORT)
+                    + " has no effect, because all ports are open to the host: add private");
+        }
+        return new HostPolicy(isPrivate, wildcard, Set.copyOf(ports));
+    }
+
+    private static int port(String text) {
+        int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+        if (port < 1 || port > MAX_PORT) {
+            throw new IllegalArgumentException("invalid port \"" + text + "\": expected 1 to " + MAX_PORT);
+        }
+        return port;
+    }
+}

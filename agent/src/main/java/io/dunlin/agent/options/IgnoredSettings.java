@@ -1,0 +1,80 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.daemon.errors.Suggestion;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the settings that look like options but have no effect, so that a JVM does not silently run with less protection
+ * than its user asked for. The warnings never repeat a value, which may be a secret.
+ */
+public final class IgnoredSettings {
+    private static final String PREFIX = "dunlin";
+
+    /** An empty variable counts as unset, which for these options can remove a protection. */
+    private static final List<Option> SECURITY_OPTIONS = List.of(
+            Option.PRIVATE,
+            Option.ENCRYPTED,
+            Option.KEY_FILE,
+            Option.TOKEN_FILE,
+            Option.CONFIG,
+            Option.SERVICE,
+            Option.ALLOW_FROM,
+            Option.LISTEN);
+
+    private IgnoredSettings() {}
+
+    /**
+     * Returns one warning for each ignored setting.
+     *
+     * @param flag the options of the {@code -javaagent} flag, which must be valid
+     * @param properties the names of the system properties
+     */
+    public static List<String> find(String flag, Map<String, String> environment, Set<String> properties) {
+        var values = new OptionValues(flag, environment);
+        var warnings = new ArrayList<String>();
+        for (Option option : SECURITY_OPTIONS) {
+            if (environment.containsKey(option.variable()) && !values.has(option)) {
+                warnings.add(option.variable() + " is empty, so this JVM runs without " + option.key()
+                        + ": give the variable a value, or unset it");
+            }
+        }
+        for (String variable : new TreeSet<>(environment.keySet())) {
+            // A variable with the exact prefix is an option, has been rejected as a misspelling, or is unrelated.
+            if (!variable.startsWith(Option.VARIABLE_PREFIX)) {
+                meaningOf(variable)
+                        .ifPresent(option -> warnings.add(
+                                "the environment variable " + variable + " is ignored: use " + option.variable()));
+            }
+        }
+        for (String property : new TreeSet<>(properties)) {
+            meaningOf(property)
+                    .ifPresent(option -> warnings.add("the system property " + property + " is ignored: add "
+                            + option.key() + " to the -javaagent flag, or set " + option.variable()));
+        }
+        return warnings;
+    }
+
+    /** Returns the option that a name resembles in any case and with any separators, as {@code dunlin.keyFile} does. */
+    private static Optional<Option> meaningOf(String name) {
+        String letters = letters(name);
+        if (!letters.startsWith(PREFIX) && !letters.startsWith("io" + PREFIX)) {
+            return Optional.empty();
+        }
+        String rest = letters.replaceFirst("^(io)?" + PREFIX + "(agent)?", "");
+        List<String> known = Arrays.stream(Option.values()).map(option -> letters(option.key())).toList();
+        return Suggestion.of(rest, known)
+                .or(() -> Optional.of(rest + "file").filter(known::contains))
+                .map(found -> Option.values()[known.indexOf(found)]);
+    }
+
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
+    }
+}
