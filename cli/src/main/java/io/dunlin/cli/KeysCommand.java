@@ -14,9 +14,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "keys",
         description = "Manage the keys of encrypted networks.",
-        subcommands = {KeysCommand.Ls.class, KeysCommand.Rotate.class, KeysCommand.Wireshark.class},
+        subcommands = {CreateKeyCommand.class, KeysCommand.Ls.class, KeysCommand.Rotate.class, KeysCommand.Wireshark.class},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
+            "  overlay-node keys create cluster.key     # create the key of a cluster",
             "  overlay-node keys ls                     # key rotation status",
             "  overlay-node keys rotate --node host1    # rotate the keys now",
             "  overlay-node keys COMMAND --help         # help for a command"

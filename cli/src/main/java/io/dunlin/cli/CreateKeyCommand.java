@@ -1,0 +1,76 @@
+package io.dunlin.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.dunlin.daemon.config.KeyFile;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code overlay-node keys create}: writes the key file of a cluster without managers. */
+@Command(
+        name = "create",
+        description = {
+            "Create the key file of a cluster.",
+            "Writes a random key to a file that only you can read, and needs no running node. Copy the file to every host. An existing key file"
+                    + " is checked and kept. A swarm needs no key file."
+        },
+        footer = {"  overlay-node keys create cluster.key", "  scp -p cluster.key host2:"})
+final class CreateKeyCommand implements Runnable {
+    private static final int KEY_BYTES = 32;
+
+    @Parameters(paramLabel = "FILE", description = "The file to create.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Path file;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            create();
+            out.println("created " + file + ": copy it to every host, and keep it secret");
+        } catch (FileAlreadyExistsException _) {
+            var _ = KeyFile.read(file);
+            out.println("kept " + file + ", which already has a key");
+        } catch (IOException e) {
+            throw new BadInput("cannot create key file " + file + ": " + OneLine.reason(e), e);
+        }
+        out.flush();
+    }
+
+    /** Sets the permissions as it creates the file, so that nobody else can ever have opened it. */
+    private void create() throws IOException {
+        var key = new byte[KEY_BYTES];
+        new SecureRandom().nextBytes(key);
+        ByteBuffer line = US_ASCII.encode(Base64.getEncoder().encodeToString(key) + "\n");
+        FileAttribute<?>[] attributes = file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
+                : new FileAttribute<?>[0];
+        try (var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes)) {
+            while (line.hasRemaining()) {
+                channel.write(line);
+            }
+            channel.force(true);
+        }
+    }
+}
