@@ -15,8 +15,9 @@ import picocli.CommandLine.Spec;
             "The agent needs Java 25 or later, but neither root nor a running node. Its options follow the path of the jar, separated by commas."
         },
         footer = {
-            "  java -javaagent:$(overlay-node agent --path)=name=web,network=backend -jar web.jar",
-            "  java -javaagent:$(overlay-node agent --path)=name=api,network=backend,join=host1 -jar api.jar"
+            "  overlay-node keys create cluster.key",
+            "  java -javaagent:$(overlay-node agent --path)=name=web,private,key-file=cluster.key -jar web.jar",
+            "  java -javaagent:$(overlay-node agent --path)=name=api,private,key-file=cluster.key,join=host1 -jar api.jar"
         })
 final class AgentCommand implements Runnable {
     @Option(names = "--path", description = "Print only the path of the agent's jar.")
@@ -34,7 +35,7 @@ final class AgentCommand implements Runnable {
             out.println(jar);
         } else {
             out.println("To put a JVM program on the overlay, start it with the agent:");
-            out.println("  java -javaagent:" + jar + "=name=NAME,network=NETWORK[,join=HOST] -jar app.jar");
+            out.println("  java -javaagent:" + jar + "=name=NAME,private,key-file=FILE[,join=HOST] -jar app.jar");
         }
         out.flush();
     }
