@@ -8,7 +8,7 @@ import io.dunlin.agent.AgentCaller;
  *
  * <pre>{@code
  * AGENT=$(overlay-node agent --path)
- * java -javaagent:$AGENT=name=orders,encrypted,key-file=cluster.key -cp $AGENT Orders.java
+ * java -javaagent:$AGENT=name=orders,private,key-file=cluster.key -cp $AGENT Orders.java
  * }</pre>
  */
 void main(String[] arguments) throws IOException {

@@ -15,10 +15,10 @@ final class EncryptedNetwork {
         key = Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** Returns the agent's options for a JVM on the host. Without seeds, it is the first node. */
+    /** Returns the agent's options for a private JVM on the host. Without seeds, it is the first node. */
     String options(String name, Host host, Host... seeds) {
         var options = new StringBuilder(
-                "name=" + name + ",network=backend,encrypted=true,key-file=" + keyFile(host) + ",wait=90s");
+                "name=" + name + ",network=backend,private,key-file=" + keyFile(host) + ",wait=90s");
         for (Host seed : seeds) {
             options.append(",join=").append(seed.address());
         }

@@ -34,11 +34,9 @@ final class ThreeMemberCluster {
      */
     ThreeMemberCluster(String product, List<Host> hosts, Host clientHost) {
         Host[] seeds = hosts.stream().distinct().toArray(Host[]::new);
-        // Members that share a host cannot all have their port on the host as well.
-        String listen = seeds.length < hosts.size() ? ",listen=overlay" : "";
         for (String name : NAMES) {
             Host host = hosts.get(NAMES.indexOf(name));
-            commands.add(java(host, product + "Member", name).agent(network.options(name, host, seeds) + listen));
+            commands.add(java(host, product + "Member", name).agent(network.options(name, host, seeds)));
         }
         commands.forEach(command -> members.add(command.start()));
         members.forEach(member -> member.awaitLine("member started"));

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Records an underlay interface with tcpdump, and reports what an eavesdropper could learn about the programs. */
+/**
+ * Records an underlay interface with tcpdump, and reports what an eavesdropper could learn about the programs. Any TCP or
+ * UDP packet that does not belong to the nodes is a leak.
+ */
 final class UnderlayCapture {
     /** The text that fills the programs' messages. */
     static final String MARKER = "plaintext-marker-of-a-test";
@@ -41,6 +44,10 @@ final class UnderlayCapture {
     private static final int VXLAN_HEADER = 8;
     private static final int VXLAN_FLAGS = 0x0800_0000;
     private static final int OVERLAY_FIRST_OCTET = 10;
+    private static final int GOSSIP_PORT = 7946;
+    private static final int DATA_PATH_PORT = 4789;
+    private static final int FIRST_FREE_PORT = 46_000;
+    private static final int LAST_FREE_PORT = 46_999;
 
     private final Lab lab;
     private final String namespace;
@@ -104,7 +111,9 @@ final class UnderlayCapture {
                 if (text.contains(MARKER)) {
                     leaks.add("plaintext");
                 }
-                inspect(ByteBuffer.wrap(frame), "");
+                if (!text.contains(END_OF_CAPTURE)) {
+                    inspect(ByteBuffer.wrap(frame), "");
+                }
             }
         }
         tcpdump.terminate();
@@ -135,10 +144,12 @@ final class UnderlayCapture {
         if (protocol != TCP && protocol != UDP) {
             return;
         }
-        for (int port : new int[] {segment.getChar(0), segment.getChar(2)}) {
-            if (ports.contains(port)) {
-                leaks.add("port " + port + where);
-            }
+        int source = segment.getChar(0);
+        int target = segment.getChar(2);
+        if (ports.contains(source) || ports.contains(target)) {
+            leaks.add("port " + (ports.contains(source) ? source : target) + where);
+        } else if (!isNodePort(source) && !isNodePort(target)) {
+            leaks.add("unexpected port " + Math.min(source, target) + where);
         }
         // Nodes that share a host use any free port, so tunnels are recognized by their first word.
         if (protocol == UDP && segment.limit() >= UDP_HEADER + VXLAN_HEADER + ETHERNET_HEADER) {
@@ -150,6 +161,10 @@ final class UnderlayCapture {
                 encryptedBytes += payload.limit();
             }
         }
+    }
+
+    private static boolean isNodePort(int port) {
+        return port == GOSSIP_PORT || port == DATA_PATH_PORT || (port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT);
     }
 
     private static ByteBuffer from(ByteBuffer buffer, int offset) {
