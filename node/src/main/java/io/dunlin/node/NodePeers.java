@@ -5,6 +5,7 @@ import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.peers.AnnouncedPeer;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
+import io.dunlin.node.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
@@ -96,6 +97,15 @@ public final class NodePeers {
         }
         names.keySet().removeIf(address -> StandInAddress.is(address.high()));
         return Map.copyOf(names);
+    }
+
+    /**
+     * Returns a new view of the further addresses that members announce for their hosts, or empty without gossip.
+     * Applications cannot call this method.
+     */
+    @SuppressWarnings("exports")
+    public Optional<HostTable> hostTable() {
+        return Optional.ofNullable(node.member()).map(HostTable::new);
     }
 
     /**

@@ -148,8 +148,11 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
         return "refused a client from the host's network, " + client.getHostAddress() + ", on port " + port;
     }
 
-    /** Ends the admitted connections that the rules no longer allow. It does nothing unless they have changed. */
+    /** Follows changes in the cluster, and ends the connections that the rules no longer allow. Call it periodically. */
     public synchronized void review() {
+        if (members != null) {
+            members.remember();
+        }
         Object revision = rules.revision();
         if (!Objects.equals(revision, checkedRevision)) {
             checkedRevision = revision;
@@ -179,7 +182,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
         String refusal = "refused to send to " + HostPort.text(destination) + " in clear text, because this program is private and "
                 + (member == null
                         ? "the host's network would carry it to other members: use a network with the option multicast"
-                        : "that is the host of " + member + ": use an overlay name or address");
+                        : "that is the host of node " + member + ": use an overlay name or address");
         if (isFirst(Incident.REFUSED_DESTINATION)) {
             warnings.accept(refusal);
         }
@@ -191,7 +194,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     }
 
     private void reportClearText(String event, String member) {
-        String detail = event + ", the host of " + member + ", outside the overlay and without its encryption:"
+        String detail = event + ", the host of node " + member + ", outside the overlay and without its encryption:"
                 + " add the option private";
         problems = List.of(new Problem(Problem.ERROR, "endpoint " + endpointName, detail));
         warnings.accept("this program " + detail);

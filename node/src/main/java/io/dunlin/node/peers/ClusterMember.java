@@ -290,7 +290,7 @@ public final class ClusterMember implements AutoCloseable {
 
     // if gossip rejects the announcement, a warning is logged and the node keeps running
     @SuppressWarnings("FutureReturnValueIgnored")
-    private void put(Table table, String key, Bytes value) {
+    void put(Table table, String key, Bytes value) {
         table.put(key, value).thenAccept(answer -> {
             if (answer instanceof PutResult.Refused(var reason)) {
                 LOG.warn(

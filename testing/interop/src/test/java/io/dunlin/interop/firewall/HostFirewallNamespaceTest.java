@@ -47,6 +47,12 @@ class HostFirewallNamespaceTest {
 
     @Test
     void aPrivateJvmIsReachableOnlyThroughTheOverlayLoopbackAndOpenPorts() {
+        lab.namespaces().ip("h1", "address", "add", "fd39::1/64", "dev", NamespaceLab.UNDERLAY, "nodad");
+        lab.namespaces().ip("h2", "address", "add", "fd39::2/64", "dev", NamespaceLab.UNDERLAY, "nodad");
+        lab.namespaces().ip("h1", "link", "add", "eth1", "up", "type", "veth", "peer", "name", "eth2");
+        lab.namespaces().ip("h1", "link", "set", "eth2", "up");
+        lab.namespaces().ip("h1", "address", "add", "172.31.0.1/24", "dev", "eth1");
+        lab.namespaces().ip("h2", "route", "add", "172.31.0.1", "via", first.address());
         Child neighbor = first.java(EchoPeer.class).start();
         Child server = member(first, "name=server,private,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
         Child client = member(second, "name=client,private");
@@ -73,8 +79,10 @@ class HostFirewallNamespaceTest {
         each("listen", stranger, ANY, WILDCARD_PORTS);
         assertServed(client, third.address(), WILDCARD_PORTS);
         assertServed(server, first.address(), OPEN_PORTS);
-        assertThat(each("call", client, first.address(), OPEN_PORTS))
-                .allMatch(result -> result.contains("that is the host of node server"));
+        for (String address : List.of(first.address(), "fd39::1", "172.31.0.1")) {
+            assertThat(each("call", client, address, OPEN_PORTS))
+                    .allMatch(result -> result.contains("that is the host of node server"));
+        }
         assertThat(each("call", server, second.address(), OPEN_PORTS))
                 .allMatch(result -> result.contains("that is the host of node client"));
         for (String group : List.of("239.1.2.3", "255.255.255.255", "192.168.39.255")) {
