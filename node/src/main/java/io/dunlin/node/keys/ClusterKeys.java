@@ -178,7 +178,7 @@ public final class ClusterKeys {
         this.errors = errors;
         this.refusals = new RefusedPeers(name);
         this.ticks = new TickSchedule(config.rotation().pause(), nanoClock.getAsLong());
-        this.vteps = new VtepAssociations(name, node);
+        this.vteps = new VtepAssociations(node);
         this.gossipKeys = new GossipKeys(node);
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
@@ -336,7 +336,7 @@ public final class ClusterKeys {
     private void updateStatus() {
         peersWithoutKeys = members.stream()
                 .map(Member::name)
-                .filter(each -> !each.equals(name) && (!table.outbound().containsKey(each) || vteps.isContested(each)))
+                .filter(each -> !each.equals(name) && !table.outbound().containsKey(each))
                 .filter(each -> node.vtepOf(each) != null)
                 .toList();
         protection = rotation.protection();
@@ -445,7 +445,9 @@ public final class ClusterKeys {
         @Override
         public void store(KeyRing ring) {
             if (ring.isEmpty()) {
-                LOG.warn("node {}: discarding the key ring: its epoch is impossibly high, so a member has forged a key", name);
+                LOG.warn(
+                        "node {}: discarding the key ring: its epoch is impossibly high, so a member has forged a key",
+                        name);
             }
             gossipKeys.install(ring);
             saveRing(ring);

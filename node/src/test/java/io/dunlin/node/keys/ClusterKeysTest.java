@@ -336,32 +336,7 @@ class ClusterKeysTest {
     }
 
     @Test
-    void inASwarmAnAddressThatTwoLiveNodesAnnounceGetsNoAssociations() throws IOException {
-        authenticator = requiringSignatures(true);
-        start("a", "b", "c");
-        TestNode a = node("a");
-        SecurityAssociations before = a.given;
-        addressOwners.put("b", "c");
-        pass(TICK);
-        assertThat(a.given).isEqualTo(SecurityAssociations.NONE);
-        assertThat(a.keys.missing()).contains("key agreement with b, c");
-
-        failed.add("b");
-        pass(TICK);
-        assertThat(a.given.outbound())
-                .containsExactlyElementsOf(before.outbound().stream()
-                        .filter(each -> each.vtep().equals(vtep("c")))
-                        .toList());
-        assertThat(a.given.inbound())
-                .as("a failed node cannot send in the name of the live one")
-                .containsExactlyElementsOf(before.inbound().stream()
-                        .filter(each -> each.vtep().equals(vtep("c")))
-                        .toList());
-        assertThat(a.keys.missing()).isEmpty();
-    }
-
-    @Test
-    void withoutSignaturesANodeTakesOverAnAddressAtOnce() throws IOException {
+    void aNodeTakesOverAnAddressAtOnce() throws IOException {
         start("a", "b", "c");
         addressOwners.put("b", "c");
         pass(TICK);
@@ -425,7 +400,10 @@ class ClusterKeysTest {
         node("a").managerKeys = List.of(current, previous);
         node("b").managerKeys = List.of(previous);
         pass(TICK);
-        assertThat(node("a").gossipKeys).hasSize(2).endsWith(node("b").gossipKeys.getFirst()).doesNotContainAnyElementsOf(ofTheRingAlone);
+        assertThat(node("a").gossipKeys)
+                .hasSize(2)
+                .endsWith(node("b").gossipKeys.getFirst())
+                .doesNotContainAnyElementsOf(ofTheRingAlone);
 
         node("a").managerKeys = List.of(current);
         pass(TICK);
