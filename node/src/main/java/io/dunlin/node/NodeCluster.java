@@ -8,6 +8,7 @@ import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.addresses.GossipedAddresses;
 import io.dunlin.node.addresses.MemberAddresses;
@@ -23,6 +24,7 @@ import io.dunlin.node.peers.NameProbe;
 import io.dunlin.node.peers.OpenGossip;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -118,6 +120,7 @@ final class NodeCluster {
                 (complete, listener) -> startGossip(complete, listener, routing),
                 withListenAddress,
                 self,
+                new NodeRecordSigner(managers == null ? PeerAuthenticator.NONE : managers.authenticator()),
                 withAllocationCheck(onUpdates.andThen(this::reportNodeChanges)).andThen(lostPeers::learn),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
@@ -179,7 +182,14 @@ final class NodeCluster {
             return onUpdates;
         }
         CheckedGossip withAllocationCheck = CheckedGossip.start(
-                context.name(), managers, onUpdates, allocations -> context.change(() -> context.identities().setAllocations(context.name(), allocations, managers::allocations)), this::reject, context.nanoClock(), context.errors());
+                context.name(),
+                managers,
+                onUpdates,
+                allocations -> context.change(
+                        () -> context.identities().setAllocations(context.name(), allocations, managers::allocations)),
+                this::reject,
+                context.nanoClock(),
+                context.errors());
         shutdown.add(ShutdownSequence.Component.ALLOCATION_CHECK, withAllocationCheck::stop);
         return withAllocationCheck::learn;
     }

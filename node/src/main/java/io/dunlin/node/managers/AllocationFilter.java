@@ -5,6 +5,8 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.records.ServiceRole;
@@ -16,13 +18,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Filters out endpoint and service announcements (gossip table rows) that contradict the managers' allocations
- * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted (docs/adr/0064).
+ * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted (docs/adr/0064). It also filters out
+ * the node records that lack their node's signature (docs/adr/0065).
  * <ol>
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks the rows whose allocations have changed, and adds or removes those whose result differs.
@@ -39,7 +43,11 @@ final class AllocationFilter {
      */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
+    private static final Set<String> CHECKED_TABLES =
+            Set.of(NodeRecord.TABLE, EndpointRecord.TABLE, ServiceRecord.TABLE);
+
     private final String self;
+    private final NodeRecordSigner signatures;
     private final Map<Source, Map<String, Entry>> rows = new HashMap<>();
 
     /**
@@ -70,7 +78,10 @@ final class AllocationFilter {
      *     gets the row again when only its authority changes
      */
     private record Verdict(
-            @Nullable Row admitted, String rejection, @Nullable ServiceName service, @Nullable Admission identity) {
+            @Nullable Row admitted,
+            String rejection,
+            @Nullable ServiceName service,
+            @Nullable Admission identity) {
         Verdict(@Nullable Row admitted, String rejection) {
             this(admitted, rejection, null, null);
         }
@@ -85,8 +96,9 @@ final class AllocationFilter {
      */
     private record Entry(Row row, Verdict verdict, boolean isHeld) {}
 
-    AllocationFilter(String self, Allocations allocations) {
+    AllocationFilter(String self, Allocations allocations, NodeRecordSigner signatures) {
         this.self = self;
+        this.signatures = signatures;
         this.allocations = allocations;
     }
 
@@ -141,7 +153,12 @@ final class AllocationFilter {
     private List<Entry> affectedBy(Allocations latest) {
         var affected = new ArrayList<Entry>();
         rows.forEach((source, entries) -> {
-            if (source.table().equals(ServiceRecord.TABLE)) {
+            if (source.table().equals(NodeRecord.TABLE)) {
+                // The record of a node that is being upgraded stays valid until its signed successor arrives.
+                entries.values().stream()
+                        .filter(entry -> entry.verdict().admitted() == null)
+                        .forEach(affected::add);
+            } else if (source.table().equals(ServiceRecord.TABLE)) {
                 for (Entry entry : entries.values()) {
                     ServiceName service = entry.verdict().service();
                     if (service != null && !latest.agreesOnService(allocations, service.vni(), service.name())) {
@@ -186,8 +203,7 @@ final class AllocationFilter {
     }
 
     private boolean isChecked(Row row) {
-        return !row.owner().equals(self)
-                && (row.table().equals(EndpointRecord.TABLE) || row.table().equals(ServiceRecord.TABLE));
+        return !row.owner().equals(self) && CHECKED_TABLES.contains(row.table());
     }
 
     private void put(Entry entry, long nowNanos, List<Update> changes) {
@@ -231,10 +247,19 @@ final class AllocationFilter {
      * rejects and counts malformed rows later.
      */
     private Verdict check(Row row) {
+        if (row.table().equals(NodeRecord.TABLE)) {
+            return checkSignature(row);
+        }
         return (row.table().equals(EndpointRecord.TABLE)
                         ? EndpointRecord.decode(row.value()).map(endpoint -> check(row, endpoint))
                         : ServiceRecord.decode(row.value()).map(service -> check(row, service)))
                 .orElseGet(() -> new Verdict(row, ""));
+    }
+
+    private Verdict checkSignature(Row row) {
+        return signatures.accepts(row)
+                ? new Verdict(row, "")
+                : new Verdict(null, "its node record lacks its signature, so another member may have written it");
     }
 
     private Verdict check(Row row, ServiceRecord service) {
@@ -242,10 +267,7 @@ final class AllocationFilter {
         return allocations.mayDefine(row.owner(), service.vni(), service.spec())
                 ? new Verdict(row, "", name, null)
                 : new Verdict(
-                        null,
-                        "its service \"" + row.key() + "\" conflicts with the managers' allocations",
-                        name,
-                        null);
+                        null, "its service \"" + row.key() + "\" conflicts with the managers' allocations", name, null);
     }
 
     private Verdict check(Row row, EndpointRecord endpoint) {
@@ -270,7 +292,9 @@ final class AllocationFilter {
         var reduced = new Row(
                 row.table(),
                 RowKey.of(endpoint.vni(), granted.name()),
-                backendOf(granted.services(), endpoint).withLabels(granted.labels()).encode(),
+                backendOf(granted.services(), endpoint)
+                        .withLabels(granted.labels())
+                        .encode(),
                 row.owner(),
                 row.generation(),
                 row.version());

@@ -3,6 +3,7 @@ package io.dunlin.node.managers;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.peers.ClusterMember.Update;
+import io.dunlin.node.records.NodeRecordSigner;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -49,7 +50,7 @@ public final class CheckedGossip {
         this.nanoClock = nanoClock;
         this.errors = errors;
         Allocations stored = managers.allocations();
-        this.filter = new AllocationFilter(self, stored);
+        this.filter = new AllocationFilter(self, stored, new NodeRecordSigner(managers.authenticator()));
         onAllocations.accept(stored);
         this.unwatch = managers.watchAllocations(() -> {
             isUpdated.set(true);

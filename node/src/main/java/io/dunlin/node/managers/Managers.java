@@ -28,7 +28,7 @@ public interface Managers {
     Allocations allocations();
 
     /**
-     * Runs a listener now, and whenever {@link #allocations} may have changed. The listener must not block.
+     * Runs a listener now, and whenever {@link #allocations} or the roster may have changed. The listener must not block.
      *
      * @return an action that removes the listener
      */

@@ -20,6 +20,7 @@ import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.GroupRecord;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
@@ -73,6 +74,7 @@ public final class ClusterMember implements AutoCloseable {
     private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Gossip gossip;
+    private final NodeRecordSigner signer;
     private final Table nodes;
     private final Table endpoints;
     private final Table services;
@@ -87,6 +89,10 @@ public final class ClusterMember implements AutoCloseable {
 
     /** The number of updates that have been queued, and that the node has not finished applying. */
     private final AtomicInteger undelivered = new AtomicInteger();
+
+    // This node's record, and the generation for which it was signed. Guarded by this.
+    private NodeRecord announced;
+    private long announcedGeneration;
 
     private volatile NodeRows nodeRows = new NodeRows(Set.of(), List.of());
 
@@ -106,8 +112,10 @@ public final class ClusterMember implements AutoCloseable {
         Gossip start(GossipConfig config, GossipListener listener) throws IOException;
     }
 
-    private ClusterMember(Gossip gossip, Consumer<List<Update>> learn) {
+    private ClusterMember(Gossip gossip, NodeRecord self, NodeRecordSigner signer, Consumer<List<Update>> learn) {
         this.gossip = gossip;
+        this.announced = self;
+        this.signer = signer;
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
@@ -131,6 +139,7 @@ public final class ClusterMember implements AutoCloseable {
             Starter starter,
             GossipConfig config,
             NodeRecord self,
+            NodeRecordSigner signer,
             Consumer<List<Update>> learn,
             Consumer<Bytes> messages)
             throws IOException {
@@ -141,7 +150,7 @@ public final class ClusterMember implements AutoCloseable {
                 messages.accept(data);
             }
         };
-        var member = new ClusterMember(starter.start(withTables, listener), learn);
+        var member = new ClusterMember(starter.start(withTables, listener), self, signer, learn);
         member.announce(self);
         member.watch(member.nodes);
         member.watch(member.table(GroupRecord.TABLE));
@@ -178,6 +187,7 @@ public final class ClusterMember implements AutoCloseable {
                 if (batch.stream().anyMatch(ClusterMember::addsNode)) {
                     awaitCurrentMessage();
                 }
+                renewSignature();
                 deliver(learn);
                 undelivered.addAndGet(-batch.size());
                 batch.clear();
@@ -252,8 +262,19 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Replaces the announcement of this node. */
-    public void announce(NodeRecord self) {
-        put(nodes, gossip.config().name(), self.encode());
+    public synchronized void announce(NodeRecord self) {
+        String name = gossip.config().name();
+        long generation = gossip.tables().generation();
+        put(nodes, name, signer.encode(name, generation, self));
+        announced = self;
+        announcedGeneration = generation;
+    }
+
+    /** Gossip overrides rows that others have written in this node's name with a new generation, which must be signed. */
+    private synchronized void renewSignature() {
+        if (announcedGeneration != gossip.tables().generation()) {
+            announce(announced);
+        }
     }
 
     /** Announces an endpoint. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * since version 2: discriminator (4)
  * since version 3: flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
  * since version 4: if the node supports paths: X25519 public key (32), underlay MTU (2), 0 to 4 further addresses
+ * since version 5: a signature, which always comes last ({@link NodeRecordSigner})
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A node
@@ -42,6 +43,7 @@ public record NodeRecord(
     private static final int WITH_PROBES = 2;
     private static final int WITH_FLAGS = 3;
     private static final int WITH_PATHS = 4;
+    private static final int WITH_SIGNATURE = 5;
 
     // Flags. Unknown flags are ignored.
     private static final int REACHES_FREE_PORTS = 1;
@@ -157,11 +159,20 @@ public record NodeRecord(
     }
 
     public Bytes encode() {
+        return encode(WITHOUT_PROBES);
+    }
+
+    /** Encodes the record in a version whose readers expect further bytes. */
+    Bytes encodeForSigning() {
+        return encode(WITH_SIGNATURE);
+    }
+
+    private Bytes encode(int minVersion) {
         int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
                 | (freePort != null ? ON_FREE_PORT : 0)
                 | (paths != null ? paths.flags() : 0)
                 | (enforcesPolicies ? ENFORCES_POLICIES : 0);
-        int version = version(flags);
+        int version = Math.max(minVersion, version(flags));
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
         if (version >= WITH_PROBES) {
             out.number(discriminator, Integer.BYTES);

@@ -12,14 +12,17 @@ import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.peers.PeerVteps;
+import io.dunlin.node.records.DigestAuthenticator;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRole;
 import io.dunlin.node.services.KnownServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +43,9 @@ class AllocationFilterTest {
             new PeerVteps(SELF, SELF, 4789, 4789, refusals),
             refusals,
             new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
-    private final AllocationFilter filter = new AllocationFilter("me", new Allocated(Map.of(), Set.of()));
+    private final Set<String> signers = new HashSet<>();
+    private final AllocationFilter filter = new AllocationFilter(
+            "me", new Allocated(Map.of(), Set.of()), new NodeRecordSigner(new DigestAuthenticator("me", signers)));
     private final List<String> reported = new ArrayList<>();
     private long now;
 
@@ -105,6 +110,30 @@ class AllocationFilterTest {
     private void advance(long nanos) {
         now += nanos;
         filter.report(now, (owner, why) -> reported.add(owner + ": " + why));
+    }
+
+    @Test
+    void aNodeRecordNeedsItsSignatureFromTheFirstChangeAfterAnUpgrade() {
+        signers.add("a");
+        allocateTo("a");
+        assertThat(peers.vtepOf("a")).as("the record from before the upgrade").isNotNull();
+
+        IpAddress moved = IpAddress.parse("192.0.2.9");
+        var record = new NodeRecord(4789, List.of(moved));
+        var unsigned = new RowChange.Added(new Row(NodeRecord.TABLE, "a", record.encode(), "a", 2, 1));
+        hear(unsigned);
+        advance(GRACE);
+        assertThat(peers.vtepOf("a")).isNull();
+        assertThat(reported).singleElement().asString().startsWith("a: its node record lacks its signature");
+
+        var own = new NodeRecordSigner(new DigestAuthenticator("a", Set.of()));
+        hear(new RowChange.Added(new Row(NodeRecord.TABLE, "a", own.encode("a", 3, record), "a", 3, 1)));
+        assertThat(peers.vtepOf("a")).isEqualTo(moved);
+
+        hear(unsigned);
+        signers.clear();
+        allocateTo("a");
+        assertThat(peers.vtepOf("a")).as("after a downgrade").isEqualTo(moved);
     }
 
     @Test

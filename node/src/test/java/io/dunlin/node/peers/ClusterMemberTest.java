@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -29,6 +31,7 @@ class ClusterMemberTest {
                 Gossip::start,
                 config,
                 self,
+                new NodeRecordSigner(PeerAuthenticator.NONE),
                 batch -> {
                     if (wrong.getCount() > 0) {
                         wrong.countDown();

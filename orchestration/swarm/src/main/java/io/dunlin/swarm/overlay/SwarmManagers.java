@@ -88,12 +88,12 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Runnable watchAllocations(Runnable listener) {
-        // Every join changes the roster, which is no reason to check all gossiped announcements again.
         var last = new AtomicReference<@Nullable Assignments>();
         Consumer<Assignments> added = next -> {
             Assignments before = last.getAndSet(next);
             if (before == null
                     || !before.view().equals(next.view())
+                    || !before.roster().equals(next.roster())
                     || !before.allocations().equals(next.allocations())) {
                 listener.run();
             }
