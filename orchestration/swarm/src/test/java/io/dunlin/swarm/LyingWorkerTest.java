@@ -4,12 +4,6 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.Membership;
-import io.dunlin.cluster.manager.Memberships;
-import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -18,18 +12,8 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.addresses.AddressAuthority;
-import io.dunlin.node.managers.Allocations;
-import io.dunlin.node.managers.Managers;
-import io.dunlin.swarm.assembly.SystemHost;
-import io.dunlin.swarm.overlay.SwarmGossip;
-import io.dunlin.swarm.overlay.SwarmManagers;
-import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -85,7 +69,8 @@ class LyingWorkerTest {
         attach(victim.network("shared"), EndpointSpec.named("client"));
         attach(victim.network("other"), EndpointSpec.named("client"));
 
-        OverlayNode liar = startLiar(config("liar", 3), token, "127.0.139.2");
+        OverlayNode liar = keep(new HostileWorker(config("liar", 3), token, MANAGER, "127.0.139.2"))
+                .node();
         OverlayNetwork shared = liar.network(NetworkSpec.named("shared"));
         attach(shared, EndpointSpec.named("stolen").address(db.toString()));
         attach(shared, EndpointSpec.named("vip").address(vip.toString()));
@@ -122,41 +107,5 @@ class LyingWorkerTest {
 
     private static IpAddress attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
         return network.attach(endpoint.inMemory()).spec().addresses().getFirst();
-    }
-
-    /** Joins the swarm and starts a node that uses addresses without allocating them. */
-    private OverlayNode startLiar(SwarmConfig config, String token, String seed) throws IOException {
-        Host host = SystemHost.get();
-        var listen = new InetSocketAddress(config.advertisedAddress(), SwarmConfig.MANAGER_PORT);
-        var setup = new Membership.Setup(config.node().name(), config.directory(), listen, host, Duration.ofMinutes(1));
-        Membership membership = keep(Memberships.join(
-                setup,
-                config.advertisedAddress(),
-                JoinToken.parse(token),
-                List.of(new InetSocketAddress(MANAGER, SwarmConfig.MANAGER_PORT))));
-        var _ = membership.await(_ -> true, Duration.ofMinutes(1));
-        GossipConfig gossip = keep(SwarmGossip.of(membership, host))
-                .config(config.advertisedAddress(), config.advertisedAddress())
-                .seeds(List.of(new HostPort(seed, GossipConfig.DEFAULT_PORT)));
-        var real = new SwarmManagers(membership, host);
-        Managers lying = proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {
-            case "addresses" -> selfServing((AddressAuthority) method.invoke(real, arguments));
-            case "allocations" -> Allocations.UNCHECKED; // so it sees no conflict itself
-            default -> method.invoke(real, arguments);
-        });
-        return keep(
-                OverlayNode.start(SwarmSettings.complete(config.node(), membership, gossip), config.options(), lying));
-    }
-
-    private static AddressAuthority selfServing(AddressAuthority real) {
-        return proxy(
-                AddressAuthority.class,
-                (_, method, arguments) -> method.getName().equals("attach") && !arguments[2].equals(List.of())
-                        ? arguments[2]
-                        : method.invoke(real, arguments));
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }
