@@ -59,8 +59,8 @@ class RpcServerTest {
             }
         };
         var sockets = new ArrayList<Socket>();
-        try (RpcServer server =
-                RpcServer.open(new InetSocketAddress("127.0.0.1", 0), Assertions::fail, Assertions::fail, tunnels)) {
+        var anyPort = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+        try (RpcServer server = RpcServer.open(anyPort, Assertions::fail, Assertions::fail, tunnels)) {
             InetSocketAddress address = server.address();
             for (int i = 0; i <= RpcServer.MAX_UNAUTHENTICATED; i++) {
                 var source = InetAddress.ofLiteral(i == 0 ? "127.0.0.2" : "127.0.0.3");
