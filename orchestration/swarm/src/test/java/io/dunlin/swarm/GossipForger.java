@@ -14,6 +14,7 @@ import io.dunlin.gossip.wire.MessageCodec;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -36,8 +37,8 @@ final class GossipForger implements AutoCloseable {
     enum Forgery {
         /** The victim's rows, with the forger's address in an unsigned node record. */
         MOVE_VICTIM,
-        /** The victim's rows, with the forger's own genuine node record. */
-        LEND_OWN_RECORD,
+        /** The victim's rows, with the forger's address in a node record that the forger has signed. */
+        SIGN_FOR_VICTIM,
         /** The forger's rows, with the victim's address. */
         TAKE_ADDRESS,
         /** The forger's rows, and the victim's endpoints in addition. */
@@ -59,12 +60,15 @@ final class GossipForger implements AutoCloseable {
     private final Member target;
     private final List<Row> ownRows;
     private final List<Row> victimRows;
+    private final NodeRecordSigner signer;
     private final KeyRing keys;
     private final PacketCodec codec;
     private final DatagramSocket socket;
     private long forged;
 
-    GossipForger(Gossip gossip, String victim, String target) throws IOException {
+    GossipForger(HostileWorker worker, String victim, String target) throws IOException {
+        Gossip gossip = worker.gossip();
+        this.signer = worker.signer();
         this.self = gossip.local();
         this.victim = gossip.member(victim).orElseThrow();
         this.target = gossip.member(target).orElseThrow();
@@ -89,15 +93,16 @@ final class GossipForger implements AutoCloseable {
         // Each forgery outbids the refutations of the previous ones.
         forged += 100;
         long incarnation = Instant.now().getEpochSecond() - INCARNATION_EPOCH + forged;
+        long generation = Instant.now().toEpochMilli() + forged;
         switch (forgery) {
-            case MOVE_VICTIM -> announce(victim.name(), recordAt(self), victimRows);
-            case LEND_OWN_RECORD -> announce(victim.name(), ownRows.getFirst().value(), victimRows);
-            case TAKE_ADDRESS -> announce(self.name(), recordAt(victim), ownRows);
-            case TAKE_ENDPOINTS -> announce(self.name(), ownRows.getFirst().value(), allRows());
-            case GIVE_ENDPOINTS -> announce(victim.name(), victimRows.getFirst().value(), allRows());
+            case MOVE_VICTIM -> announce(victim.name(), generation, recordAt(self).encode(), victimRows);
+            case SIGN_FOR_VICTIM -> announceSigned(victim.name(), generation, self, victimRows);
+            case TAKE_ADDRESS -> announceSigned(self.name(), generation, victim, ownRows);
+            case TAKE_ENDPOINTS -> announceSigned(self.name(), generation, self, allRows());
+            case GIVE_ENDPOINTS -> announce(victim.name(), generation, victimRows.getFirst().value(), allRows());
             case INVENT_NODE -> {
                 send(new Message.Alive(incarnation, "invented", self.address(), self.meta(), self.versions()));
-                announce("invented", recordAt(self), victimRows);
+                announceSigned("invented", generation, self, victimRows);
             }
             case DECLARE_DEAD -> send(new Message.Dead(incarnation, victim.name(), self.name()));
             case MOVE_AND_DECLARE_DEAD -> {
@@ -113,24 +118,26 @@ final class GossipForger implements AutoCloseable {
         return Stream.concat(ownRows.stream(), victimRows.stream()).toList();
     }
 
-    private Bytes recordAt(Member member) {
+    private NodeRecord recordAt(Member member) {
         NodeRecord own = NodeRecord.decode(ownRows.getFirst().value()).orElseThrow();
         IpAddress address = IpAddress.of(member.address().getAddress());
         return NodeRecord.of(own.port(), address, own.port(), own.discriminator())
                 .with(Objects.requireNonNull(own.paths()))
-                .withPolicies()
-                .encode();
+                .withPolicies();
+    }
+
+    private void announceSigned(String owner, long generation, Member at, List<Row> rows) throws IOException {
+        announce(owner, generation, signer.encode(owner, generation, recordAt(at)), rows);
     }
 
     /** Replaces all rows of an owner with a node record and the endpoints among the given rows. */
-    private void announce(String owner, Bytes record, List<Row> rows) throws IOException {
+    private void announce(String owner, long generation, Bytes record, List<Row> rows) throws IOException {
         var entries = new ArrayList<>(List.of(new Entry(NodeRecord.TABLE, owner, 1, record)));
         for (Row row : rows) {
             if (row.table().equals(EndpointRecord.TABLE)) {
                 entries.add(new Entry(row.table(), row.key(), entries.size() + 1, row.value()));
             }
         }
-        long generation = Instant.now().toEpochMilli() + forged;
         var range = new RowRange(owner, generation, 0, entries.size(), entries.size(), 0, entries);
         send(new Message.User(Bytes.wrap(TableCodec.encode(new TableMessage.Update(range)))));
     }

@@ -103,7 +103,7 @@ class HostileGossipTest {
                 .find("victim")
                 .filter(peer -> peer.endpoints() == 2)
                 .isPresent());
-        GossipForger forger = keep(new GossipForger(hostile.gossip(), "victim", "manager"));
+        GossipForger forger = keep(new GossipForger(hostile, "victim", "manager"));
         assertThat(forger.isAnswered()).isTrue();
 
         var random = new Random(seed);

@@ -12,6 +12,7 @@ import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.records.NodeRecordSigner;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class HostileWorker implements AutoCloseable {
     private final Membership membership;
     private final SwarmGossip keys;
+    private final NodeRecordSigner signer;
     private final OverlayNode node;
     private final AtomicReference<Gossip> gossip = new AtomicReference<>();
 
@@ -51,10 +53,12 @@ final class HostileWorker implements AutoCloseable {
         keys = SwarmGossip.of(membership, host);
         GossipConfig settings =
                 keys.config(address, address).seeds(List.of(new HostPort(seed, GossipConfig.DEFAULT_PORT)));
+        var managers = new SwarmManagers(membership, host);
+        signer = new NodeRecordSigner(managers.authenticator());
         node = OverlayNode.start(
                 SwarmSettings.complete(config.node(), membership, settings),
                 config.options(),
-                lying(new SwarmManagers(membership, host)),
+                lying(managers),
                 exposingGossip(Platform.choose(config.node())));
     }
 
@@ -64,6 +68,10 @@ final class HostileWorker implements AutoCloseable {
 
     Gossip gossip() {
         return Objects.requireNonNull(gossip.get());
+    }
+
+    NodeRecordSigner signer() {
+        return signer;
     }
 
     String id() {
