@@ -83,7 +83,8 @@ final class SwarmTrustCommands {
     @Command(
             name = "update",
             description = {"Update the swarm's settings.", "Run this command on a manager."},
-            footer = {"  overlay-node swarm update --cert-expiry 720h", "  overlay-node swarm update --require-verified"})
+            footer = {"  overlay-node swarm update --cert-expiry 720h", "  overlay-node swarm update --require-verified"
+            })
     static final class Update extends ClientCommand {
         @Option(
                 names = "--cert-expiry",

@@ -52,7 +52,9 @@ final class TokenCommand extends CommandGroup {
                 "  overlay-node token create --network backend --service billing --ttl 2160h billing"
             })
     static final class Create extends ClientCommand {
-        @Parameters(paramLabel = "NAME", description = "The token's name: letters, digits, dots, underscores and hyphens.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "The token's name: letters, digits, dots, underscores and hyphens.")
         private String name = "";
 
         @Option(
@@ -169,7 +171,8 @@ final class TokenCommand extends CommandGroup {
             var _ = sendEach(node, ListTokens::new);
             TokensReply removed = sendEach(node, RemoveToken::new);
             return new Output(
-                    removed, removed.tokens().stream().map(TokensReply.Token::name).toList());
+                    removed,
+                    removed.tokens().stream().map(TokensReply.Token::name).toList());
         }
     }
 }

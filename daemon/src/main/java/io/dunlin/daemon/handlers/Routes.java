@@ -93,7 +93,8 @@ public final class Routes {
                     Route.of(StopTasks.class, _ -> swarm.stopTasks()),
                     Route.of(GetJoinToken.class, swarm::joinToken),
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
-                    Route.of(RequireVerified.class, _ -> swarm.requireVerified()).rejectingConflicts(),
+                    Route.of(RequireVerified.class, _ -> swarm.requireVerified())
+                            .rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),
                     Route.of(RestoreSwarm.class, swarm::restore)));
             // Placeholder routes that return an error explaining why the swarm is unavailable. A running swarm node

@@ -23,7 +23,10 @@ public record TokensReply(List<Token> tokens) {
     public record Token(
             String id,
             String name,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String token,
+
             List<String> networks,
             List<String> services,
             Map<String, String> labels,

@@ -43,7 +43,8 @@ public final class JoinToken {
     /** Generates a scoped token for the swarm that has the given root CA certificate, in PEM format. */
     public static JoinToken scoped(String root, SecureRandom random) throws IOException {
         try {
-            return new JoinToken(true, RootCa.digest(Pem.read(root).certificates().getFirst()), Identifiers.next(random));
+            return new JoinToken(
+                    true, RootCa.digest(Pem.read(root).certificates().getFirst()), Identifiers.next(random));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot create a token", e);
         }
@@ -78,7 +79,8 @@ public final class JoinToken {
     public String hash() {
         try {
             return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(format().getBytes(StandardCharsets.US_ASCII)));
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-256").digest(format().getBytes(StandardCharsets.US_ASCII)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }

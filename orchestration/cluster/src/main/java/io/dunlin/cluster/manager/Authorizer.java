@@ -111,7 +111,8 @@ final class Authorizer {
     private void requireNotExpired(String node) throws IOException {
         Optional<TokenEntry> token = store.read(state -> state.tokens().ofNode(node));
         if (token.isPresent() && token.get().isExpired(clock)) {
-            throw new RejectedException("token " + token.get().name() + ", with which this node has joined, has expired");
+            throw new RejectedException(
+                    "token " + token.get().name() + ", with which this node has joined, has expired");
         }
     }
 

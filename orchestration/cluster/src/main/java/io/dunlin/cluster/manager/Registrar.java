@@ -93,7 +93,8 @@ final class Registrar {
             NodeEntry entry =
                     NodeEntry.of(node, unique, role, level, host.clock().millis());
             Outcome outcome = grant.token().isPresent()
-                    ? store.change(new Command.AddScopedNode(entry, grant.token().get()))
+                    ? store.change(
+                            new Command.AddScopedNode(entry, grant.token().get()))
                     : isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(text);
@@ -106,7 +107,8 @@ final class Registrar {
                 throw new RejectedException(
                         "node " + node + " is a manager of this swarm: it cannot join with a worker token");
             }
-            if (!store.read(state -> state.tokens().ofNode(node).map(TokenEntry::id)).equals(grant.token())) {
+            if (!store.read(state -> state.tokens().ofNode(node).map(TokenEntry::id))
+                    .equals(grant.token())) {
                 throw new RejectedException("node " + node + " has joined this swarm with another token");
             }
             return admit(joined, request);
@@ -159,8 +161,10 @@ final class Registrar {
         String hash = token.hash();
         TokenEntry entry = store.read(state -> state.tokens().withHash(hash))
                 .filter(found -> !found.isExpired(host.clock()))
-                .orElseThrow(() -> new RejectedException("this scoped token has expired or has been revoked, or the"
-                        + " swarm's root CA has been rotated: run \"overlay-node token create\" on a manager for a new one"));
+                .orElseThrow(
+                        () -> new RejectedException(
+                                "this scoped token has expired or has been revoked, or the"
+                                        + " swarm's root CA has been rotated: run \"overlay-node token create\" on a manager for a new one"));
         if (!isTemporary) {
             throw new RejectedException("a scoped token admits only temporary nodes");
         }

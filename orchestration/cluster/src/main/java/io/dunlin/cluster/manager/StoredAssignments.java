@@ -55,7 +55,8 @@ record StoredAssignments(WorkerFiles files) {
                 outdated -> decode(outdated)
                         .filter(earlier -> now.hasStartedTaskSince(earlier)
                                 || now.hasNewRulesSince(earlier)
-                                || now.view().requiresVerified() && !earlier.view().requiresVerified())
+                                || now.view().requiresVerified()
+                                        && !earlier.view().requiresVerified())
                         .isPresent());
     }
 

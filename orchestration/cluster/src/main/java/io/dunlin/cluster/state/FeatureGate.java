@@ -29,7 +29,8 @@ public final class FeatureGate {
                 requireAll(nodes, "the updated service has access rules");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
-            case CreateToken _ -> requireAll(nodes, ClusterState.VERIFIED_LEVEL, "a scoped token needs verified identities");
+            case CreateToken _ ->
+                requireAll(nodes, ClusterState.VERIFIED_LEVEL, "a scoped token needs verified identities");
             case RequireVerified _ ->
                 requireAll(nodes, ClusterState.VERIFIED_LEVEL, "require-verified needs verified identities");
             default -> Optional.empty();

@@ -77,7 +77,9 @@ public record Scope(List<String> networks, List<String> services, SortedMap<Stri
     }
 
     public void write(ByteWriter out) {
-        out.list(networks, ByteWriter::string).list(services, ByteWriter::string).stringMap(labels);
+        out.list(networks, ByteWriter::string)
+                .list(services, ByteWriter::string)
+                .stringMap(labels);
     }
 
     public static Scope read(ByteReader in) {

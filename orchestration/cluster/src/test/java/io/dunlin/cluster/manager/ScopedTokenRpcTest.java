@@ -101,7 +101,12 @@ class ScopedTokenRpcTest {
     }
 
     private static String find(Link link, String network) throws IOException {
-        return link.call(new ByteWriter().constant(RpcMethod.FIND).string(network).toBytes(), TIMEOUT)
+        return link.call(
+                        new ByteWriter()
+                                .constant(RpcMethod.FIND)
+                                .string(network)
+                                .toBytes(),
+                        TIMEOUT)
                 .string();
     }
 
@@ -159,7 +164,8 @@ class ScopedTokenRpcTest {
                 .isEqualTo(join(token, keys).credentials().subject());
         assertThatThrownBy(() -> join(create("second"), keys)).hasMessageContaining("with another token");
 
-        KeyPair workers = swarm.join(manager.token(Role.WORKER), "worker").credentials().keys();
+        KeyPair workers =
+                swarm.join(manager.token(Role.WORKER), "worker").credentials().keys();
         assertThatThrownBy(() -> join(token, workers)).hasMessageContaining("with another token");
     }
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the features of format level 8 in the state machine: scoped tokens, and require-verified. */
 class ScopedTokensTest {
-    private static final Scope SCOPE =
-            new Scope(List.of("Open"), List.of("api"), new TreeMap<>(Map.of("team", "ci")));
-    private static final NodeEntry RELEASED = NodeEntry.of("r", "released", Role.WORKER, ClusterState.EXTENDED_LEVEL, 0);
+    private static final Scope SCOPE = new Scope(List.of("Open"), List.of("api"), new TreeMap<>(Map.of("team", "ci")));
+    private static final NodeEntry RELEASED =
+            NodeEntry.of("r", "released", Role.WORKER, ClusterState.EXTENDED_LEVEL, 0);
 
     private final ExtendedSwarm swarm = new ExtendedSwarm(ClusterState.VERIFIED_LEVEL);
     private final ClusterState state = swarm.state;

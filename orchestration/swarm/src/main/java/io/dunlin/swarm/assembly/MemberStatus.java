@@ -15,7 +15,13 @@ import java.util.List;
  * @param requiresVerified whether the swarm refuses nodes and identities that cannot be verified
  */
 public record MemberStatus(
-        String swarmId, String nodeId, String nodeName, boolean isManager, List<HostPort> managers, String error, boolean requiresVerified) {
+        String swarmId,
+        String nodeId,
+        String nodeName,
+        boolean isManager,
+        List<HostPort> managers,
+        String error,
+        boolean requiresVerified) {
     public MemberStatus {
         managers = List.copyOf(managers);
     }

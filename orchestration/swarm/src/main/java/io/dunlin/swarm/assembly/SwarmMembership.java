@@ -274,7 +274,13 @@ public final class SwarmMembership implements Closeable {
                 .map(at -> new HostPort(at.getHostString(), at.getPort()))
                 .toList();
         return new MemberStatus(
-                view.swarm(), membership.node(), view.name(), view.raftId() > 0, managers, membership.problem(), view.requiresVerified());
+                view.swarm(),
+                membership.node(),
+                view.name(),
+                view.raftId() > 0,
+                managers,
+                membership.problem(),
+                view.requiresVerified());
     }
 
     /** Returns the UDP port that the swarm's nodes use for the data path. */

@@ -49,7 +49,8 @@ final class CommandValidator {
             case Command.CreateSecret create ->
                 TextRules.labels(Map.of(), create.secret().labels());
             case Command.UpdateSecret update -> TextRules.labels(Map.of(), update.labels());
-            case Command.CreateToken create -> TextRules.labels(Map.of(), create.token().scope().labels());
+            case Command.CreateToken create ->
+                TextRules.labels(Map.of(), create.token().scope().labels());
             case Command.SetNode set -> nodeLabels(state, set.node(), set.labels());
             case Command.UpdateNode update -> nodeLabels(state, update.node(), update.labels());
             default -> Optional.empty();

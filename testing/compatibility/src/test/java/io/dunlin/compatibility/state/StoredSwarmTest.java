@@ -143,7 +143,9 @@ class StoredSwarmTest {
                         + state.description(node.id()).os() + " on "
                         + state.description(node.id()).hostname()));
         lines.add("gossip key " + state.removals()); // Departed temporary nodes count too.
-        state.tokens().all().forEach(token -> lines.add("scoped token " + token.name() + " " + token.hash() + " " + token.scope()));
+        state.tokens()
+                .all()
+                .forEach(token -> lines.add("scoped token " + token.name() + " " + token.hash() + " " + token.scope()));
         if (state.requiresVerified()) {
             lines.add("verified identities are required");
         }

@@ -58,7 +58,9 @@ final class PrintedLines {
         for (String line : inOrder(listed)) {
             if (line.startsWith(KIND) && line.contains(PROGRAM)) {
                 String command = line.substring(line.indexOf(PROGRAM) + PROGRAM.length());
-                Path socket = isAboutSwarms(nameOf(command)) || command.contains(TOKEN_NETWORK) ? host.socket() : node.socket();
+                Path socket = isAboutSwarms(nameOf(command)) || command.contains(TOKEN_NETWORK)
+                        ? host.socket()
+                        : node.socket();
                 Program.Outcome outcome = run(
                         socket, command.replace(HOST, Loopback.address(9)).replace(DIRECTORY, directory.toString()));
                 lines.add(KIND + outcome.exitCode() + " " + PROGRAM + command);
@@ -90,8 +92,9 @@ final class PrintedLines {
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
                 .sorted(Comparator.comparing((String line) -> !line.contains(SWARM_INIT))
-                        .thenComparing(
-                                line -> Stream.of(PROGRAM + "secret ", PROGRAM + "config ", PROGRAM + "token ", TOKEN_NETWORK).noneMatch(line::contains)))
+                        .thenComparing(line -> Stream.of(
+                                        PROGRAM + "secret ", PROGRAM + "config ", PROGRAM + "token ", TOKEN_NETWORK)
+                                .noneMatch(line::contains)))
                 .toList();
     }
 

@@ -63,7 +63,8 @@ final class TemporaryNodeReaper {
                 .filter(each -> each.isExpired(host.clock()))
                 .toList())) {
             if (leader.change(new Command.RevokeToken(token.id())) instanceof Outcome.Done) {
-                log.accept("removed token " + token.name() + " (" + token.id() + ") and its nodes, because it has expired");
+                log.accept("removed token " + token.name() + " (" + token.id()
+                        + ") and its nodes, because it has expired");
             }
         }
         if (leader.read(state -> state.temporaryNodes().isRotationDue(host.clock()))) {

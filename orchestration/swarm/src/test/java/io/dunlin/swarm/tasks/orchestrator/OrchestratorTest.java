@@ -298,7 +298,8 @@ class OrchestratorTest {
         long now = swarm.host.clock().millis();
         var scope = new Scope(List.of(SteppedSwarm.NETWORK), List.of(), new TreeMap<>());
         swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.VERIFIED_LEVEL));
-        swarm.commit(swarm.leader, new Command.CreateToken(new TokenEntry("id", "ci", "hash", scope, now, now + 60_000)));
+        swarm.commit(
+                swarm.leader, new Command.CreateToken(new TokenEntry("id", "ci", "hash", scope, now, now + 60_000)));
         swarm.commit(swarm.leader, new Command.AddScopedNode(NodeEntry.of("t", "laptop", Role.WORKER, 8, 0), "id"));
         gossipMembers.add("laptop");
         swarm.time.advance(Duration.ofSeconds(50));
