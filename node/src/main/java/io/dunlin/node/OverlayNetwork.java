@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,7 +204,8 @@ public final class OverlayNetwork implements AutoCloseable {
      *     requested gateway
      */
     public Endpoint attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        node.addresses().checkScope(Stream.ofNullable(endpoint.service()).toList(), options.labels());
+        String service = endpoint.service();
+        node.addresses().checkScope(service == null ? List.of() : List.of(service), options.labels());
         synchronized (node.lock()) {
             requireFree(endpoint.name(), endpoint.addresses());
             if (!attaching.add(endpoint.name())) {

@@ -122,8 +122,12 @@ final class Authorizer {
      */
     Optional<Scope> scope(Optional<X509Certificate> presented) throws IOException {
         String node = subject(presented).node();
-        return store.read(state -> state.node(node).map(_ -> state.scope(node)))
-                .orElseThrow(() -> new IOException("this manager does not know node " + node));
+        // The node may join or depart between the two reads, so the second one confirms the first.
+        Optional<Scope> scope = store.read(state -> state.scope(node));
+        if (store.read(state -> state.node(node).isEmpty() || !state.scope(node).equals(scope))) {
+            throw new IOException("this manager does not know node " + node);
+        }
+        return scope;
     }
 
     /** Rejects a certificate whose public key does not belong to the node named in its subject. */
