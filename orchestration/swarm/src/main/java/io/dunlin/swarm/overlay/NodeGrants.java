@@ -66,8 +66,7 @@ final class NodeGrants {
     /** Returns whether the node may define a service that the managers do not know. */
     boolean mayDefine(String service, ReservedNames reserved) {
         return source.grants()
-                .map(grants -> reserved.isAttachable()
-                        && !reserved.isTaskName(service)
+                .map(grants -> reserved.allowsService(service)
                         && grants.scope().stream().allMatch(scope -> scope.allowsService(service)))
                 .orElse(true);
     }
@@ -91,9 +90,8 @@ final class NodeGrants {
         if (task == null && claimed.stream().anyMatch(tasksByAddress::containsKey)) {
             return Optional.empty();
         }
-        boolean mayChooseName = reserved.isAttachable()
-                && !announced.name().equalsIgnoreCase(ingressName)
-                && !reserved.isTaskName(announced.name());
+        boolean mayChooseName =
+                reserved.allowsEndpoint(announced.name()) && !announced.name().equalsIgnoreCase(ingressName);
         String name = mayChooseName ? announced.name() : unnamed(claimed.getFirst());
         if (task != null) {
             List<String> services = filter(announced.services(), task.service()::equalsIgnoreCase);
@@ -146,6 +144,7 @@ final class NodeGrants {
 
     private static String unnamed(Address address) {
         // An IPv6 address may end with a colon, but a name cannot end with a hyphen.
-        return "unnamed-" + IpamAddresses.ip(address).toString().replaceAll(":$", ":0").replaceAll("[.:]", "-");
+        return "unnamed-"
+                + IpamAddresses.ip(address).toString().replaceAll(":$", ":0").replaceAll("[.:]", "-");
     }
 }

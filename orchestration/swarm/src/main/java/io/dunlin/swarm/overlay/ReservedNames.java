@@ -2,19 +2,26 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.NetworkAllocations.TaskService;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The names in one network that belong to the swarm's tasks. All are in lower case.
  *
  * @param services the services that only tasks may back, unless a scoped token names them
  * @param global those of them whose tasks have no slot
+ * @param aliases the aliases of those services
  */
-record ReservedNames(boolean isAttachable, Set<String> services, Set<String> global) {
+record ReservedNames(
+        String network, boolean isAttachable, Set<String> services, Set<String> global, Set<String> aliases) {
+    private static final String TASKS_PREFIX = "tasks.";
+
     /** The form of a task's name: service, slot unless the service is global, and short ID. */
     private static final Pattern SLOTTED = Pattern.compile("(.+)\\.[0-9]+\\.[0-9a-z]{6}");
 
@@ -23,37 +30,69 @@ record ReservedNames(boolean isAttachable, Set<String> services, Set<String> glo
     /** The length at which a task's name has only the beginning of its service's name. */
     private static final int MAX_NAME_LENGTH = 63;
 
-    static ReservedNames ofAttachable(Collection<TaskService> services) {
+    /** @param aliases the aliases of all of the network's services, by the service's name in lower case */
+    static ReservedNames ofAttachable(
+            String network, Collection<TaskService> services, Map<String, List<String>> aliases) {
+        Set<String> names = lowerCase(services.stream().map(TaskService::name));
         return new ReservedNames(
+                lowerCase(network),
                 true,
-                services.stream().map(each -> lowerCase(each.name())).collect(Collectors.toUnmodifiableSet()),
-                services.stream()
-                        .filter(TaskService::isGlobal)
-                        .map(each -> lowerCase(each.name()))
-                        .collect(Collectors.toUnmodifiableSet()));
+                names,
+                lowerCase(services.stream().filter(TaskService::isGlobal).map(TaskService::name)),
+                lowerCase(names.stream().flatMap(name -> aliases.getOrDefault(name, List.of()).stream())));
+    }
+
+    /** Returns the names of a network that is not attachable, in which nodes choose no names. */
+    static ReservedNames ofClosed(Set<String> services) {
+        return new ReservedNames("", false, services, Set.of(), Set.of());
     }
 
     boolean isReserved(String service) {
         return services.contains(lowerCase(service));
     }
 
+    /** Returns whether an endpoint may have the name. It may be that of a service, which takes precedence in DNS. */
+    boolean allowsEndpoint(String name) {
+        String lower = lowerCase(name);
+        String plain =
+                lower.endsWith("." + network) ? lower.substring(0, lower.length() - network.length() - 1) : lower;
+        return isAttachable
+                && !namesTasks(lower)
+                && (plain.equals(lower) || !namesTasks(plain) && !namesService(plain));
+    }
+
+    /** Returns whether a node may define a service with the name. */
+    boolean allowsService(String name) {
+        return allowsEndpoint(name) && !namesService(lowerCase(name));
+    }
+
+    private boolean namesService(String name) {
+        return services.contains(name) || aliases.contains(name);
+    }
+
     /**
-     * Returns whether a task could have the name. Testing the form covers the tasks that this node has not heard of yet,
-     * and does not depend on the tasks of other nodes.
+     * Returns whether the name could resolve to one or all of a service's tasks. Testing its form covers the tasks that this
+     * node has not heard of yet, and does not depend on the tasks of other nodes.
      */
-    boolean isTaskName(String name) {
-        return matches(SLOTTED, name, services) || matches(UNSLOTTED, name, global);
+    private boolean namesTasks(String name) {
+        return name.startsWith(TASKS_PREFIX) && namesService(name.substring(TASKS_PREFIX.length()))
+                || matches(SLOTTED, name, services)
+                || matches(UNSLOTTED, name, global);
     }
 
     private static boolean matches(Pattern form, String name, Set<String> candidates) {
         if (candidates.isEmpty()) {
             return false;
         }
-        Matcher matcher = form.matcher(lowerCase(name));
+        Matcher matcher = form.matcher(name);
         return matcher.matches()
                 && (name.length() < MAX_NAME_LENGTH
                         ? candidates.contains(matcher.group(1))
                         : candidates.stream().anyMatch(service -> service.startsWith(matcher.group(1))));
+    }
+
+    private static Set<String> lowerCase(Stream<String> names) {
+        return names.map(ReservedNames::lowerCase).collect(Collectors.toUnmodifiableSet());
     }
 
     private static String lowerCase(String name) {

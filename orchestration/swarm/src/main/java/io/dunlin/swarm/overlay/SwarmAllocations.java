@@ -37,11 +37,16 @@ final class SwarmAllocations implements Allocations {
      * The services of one network.
      *
      * @param specs the services by lower-case name. A value is empty if this version cannot read the service's settings
+     * @param aliases the aliases of each service, by its lower-case name
      */
-    private record Services(List<ServiceEntry> source, Map<String, Optional<ServiceSpec>> specs, Set<IpAddress> vips) {
+    private record Services(
+            List<ServiceEntry> source,
+            Map<String, Optional<ServiceSpec>> specs,
+            Set<IpAddress> vips,
+            Map<String, List<String>> aliases) {
         static Services of(NodeView view, String network, ServiceSpecCache cache) {
             cache.trim(view);
-            var services = new Services(view.services(), new HashMap<>(), new HashSet<>());
+            var services = new Services(view.services(), new HashMap<>(), new HashSet<>(), new HashMap<>());
             for (ServiceEntry service : view.services()) {
                 service.attachment(network).ifPresent(attachment -> services.add(service, attachment, cache));
             }
@@ -50,6 +55,7 @@ final class SwarmAllocations implements Allocations {
 
         private void add(ServiceEntry service, ServiceEntry.Attachment attachment, ServiceSpecCache cache) {
             attachment.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
+            aliases.put(lowerCase(service.name()), attachment.aliases());
             try {
                 specs.put(lowerCase(service.name()), Optional.of(cache.get(service, attachment)));
             } catch (IllegalStateException _) {
@@ -59,7 +65,8 @@ final class SwarmAllocations implements Allocations {
     }
 
     /** @param nodes the allocations of each node that has an address in the network, by the node's name */
-    private record Network(NetworkEntry entry, Map<String, NodeGrants> nodes, Services services, ReservedNames reserved) {
+    private record Network(
+            NetworkEntry entry, Map<String, NodeGrants> nodes, Services services, ReservedNames reserved) {
         boolean isAllocated(IpAddress address) {
             Address wanted = IpamAddresses.address(address);
             return nodes.values().stream().anyMatch(node -> node.has(wanted));
@@ -121,12 +128,12 @@ final class SwarmAllocations implements Allocations {
 
     private static ReservedNames reserved(NetworkEntry network, NetworkAllocations allocations, Services services) {
         if (network.isAttachable()) {
-            return ReservedNames.ofAttachable(allocations.taskServices());
+            return ReservedNames.ofAttachable(network.name(), allocations.taskServices(), services.aliases);
         }
         // With grants, nothing depends on the services, so a new one causes no check of all endpoints.
         boolean hasGrants =
                 allocations.entries().stream().anyMatch(entry -> entry.grants().isPresent());
-        return new ReservedNames(false, hasGrants ? Set.of() : services.specs.keySet(), Set.of());
+        return ReservedNames.ofClosed(hasGrants ? Set.of() : services.specs.keySet());
     }
 
     private static Map<String, NodeGrants> index(NetworkAllocations allocations, Map<String, NodeGrants> before) {
