@@ -215,9 +215,7 @@ public final class Endpoint implements AutoCloseable {
         node.change(() -> node.clients()
                 .setIngress(
                         network.vni(),
-                        new Route.Local(
-                                device,
-                                record().macOf(spec.addresses().getFirst()))));
+                        new Route.Local(device, record().macOf(spec.addresses().getFirst()))));
     }
 
     /**

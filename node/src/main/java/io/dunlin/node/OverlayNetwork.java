@@ -329,10 +329,7 @@ public final class OverlayNetwork implements AutoCloseable {
                     endpoint.isForSockets() && device instanceof MemoryDevice);
             var attached = new Endpoint(this, endpoint, options, device, record, hasMulticastRoutes);
             endpoints.put(endpoint.name(), attached);
-            assign(
-                    endpoint.name(),
-                    endpoint.addresses(),
-                    address -> new Route.Local(device, record.macOf(address)));
+            assign(endpoint.name(), endpoint.addresses(), address -> new Route.Local(device, record.macOf(address)));
             String service = endpoint.service();
             if (service != null) {
                 node.clients().serve(vni, List.of(service), endpoint.addresses(), spec.subnets());

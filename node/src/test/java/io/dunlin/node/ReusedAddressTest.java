@@ -33,12 +33,12 @@ class ReusedAddressTest {
             OverlayNetwork here = one.network(spec);
             OverlayNetwork there = two.network(spec);
             here.policies().set("db", AccessPolicy.allowFrom("api"));
-            OverlayDatagramSocket server =
-                    here.attach(endpoint("db", 10)).datagramSocket(DB.getPort());
+            OverlayDatagramSocket server = here.attach(endpoint("db", 10)).datagramSocket(DB.getPort());
             Endpoint api = there.attach(endpoint("api", 11));
             assertThat(here.peers().await("api.1", Duration.ofMinutes(1))).isPresent();
             assertThat(there.peers().await("db.1", Duration.ofMinutes(1))).isPresent();
-            await(() -> !isEncrypted || one.keyProtection().size() + two.keyProtection().size() == 2);
+            await(() -> !isEncrypted
+                    || one.keyProtection().size() + two.keyProtection().size() == 2);
 
             // While its lock is held, the node applies no gossip, but its data path keeps running.
             synchronized (one.context().lock()) {

@@ -10,5 +10,10 @@ import java.util.Map;
 public interface CallerFactory {
     /** @param isGranted whether the identity is verified, provided that the network is encrypted */
     Caller create(
-            String endpoint, String node, List<String> services, Map<String, String> labels, List<IpAddress> addresses, boolean isGranted);
+            String endpoint,
+            String node,
+            List<String> services,
+            Map<String, String> labels,
+            List<IpAddress> addresses,
+            boolean isGranted);
 }

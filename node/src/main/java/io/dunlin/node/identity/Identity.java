@@ -47,7 +47,15 @@ public final class Identity {
 
     /** Returns the identity of a workload. */
     static Identity of(Caller caller, LabelSet labels, boolean isTrusted, boolean isNameTrusted) {
-        return new Identity(caller.endpoint(), caller.node(), caller.services(), labels, false, isTrusted, isNameTrusted, Optional.of(caller));
+        return new Identity(
+                caller.endpoint(),
+                caller.node(),
+                caller.services(),
+                labels,
+                false,
+                isTrusted,
+                isNameTrusted,
+                Optional.of(caller));
     }
 
     /**

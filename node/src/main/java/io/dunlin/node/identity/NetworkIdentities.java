@@ -135,7 +135,8 @@ final class NetworkIdentities {
         if (!LegalName.isLegal(name) || !claim.owner().isEmpty() && !LegalName.isLegal(claim.owner())) {
             return null;
         }
-        Identity current = claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(claim, isOwn, admissions);
+        Identity current =
+                claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(claim, isOwn, admissions);
         for (IpAddress address : claim.endpoint().addresses()) {
             Identity existing = published.get(address);
             if (existing != null && existing.isEquivalentTo(current)) {

@@ -203,7 +203,12 @@ public final class MulticastStage {
     }
 
     private @Nullable DropReason receive(
-            PacketBatch batch, int i, long sourceMac, ForwardingTable.Network network, ForwardingTable table, long now) {
+            PacketBatch batch,
+            int i,
+            long sourceMac,
+            ForwardingTable.Network network,
+            ForwardingTable table,
+            long now) {
         if (MembershipReport.isGroupManagement(batch, i)) {
             return DropReason.GROUP_MANAGEMENT;
         }

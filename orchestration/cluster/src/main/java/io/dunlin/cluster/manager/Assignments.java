@@ -147,9 +147,10 @@ public final class Assignments {
     boolean hasNewRulesSince(Assignments earlier) {
         Map<String, ServiceEntry> before = new HashMap<>();
         earlier.view.services().forEach(service -> before.put(service.id(), service));
-        return view.requiresVerified() && !earlier.view.requiresVerified() || view.services().stream()
-                .filter(ServiceEntry::hasRules)
-                .anyMatch(service -> !service.hasRulesOf(before.getOrDefault(service.id(), service)));
+        return view.requiresVerified() && !earlier.view.requiresVerified()
+                || view.services().stream()
+                        .filter(ServiceEntry::hasRules)
+                        .anyMatch(service -> !service.hasRulesOf(before.getOrDefault(service.id(), service)));
     }
 
     /** Returns whether other assignments have the same encoding. */

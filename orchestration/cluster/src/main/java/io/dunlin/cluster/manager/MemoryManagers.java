@@ -132,7 +132,8 @@ public final class MemoryManagers {
 
     private boolean hasStaleAllocations(MemoryClusterMember member) {
         return member.assignments()
-                .filter(assignments -> !assignments.allocations().equals(allocations.of(state, assignments.view(), true)))
+                .filter(assignments ->
+                        !assignments.allocations().equals(allocations.of(state, assignments.view(), true)))
                 .isPresent();
     }
 

@@ -114,7 +114,9 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         private void writeContent(ByteWriter out) {
             out.list(entries, Entry::write);
             if (form == Form.GRANTS) {
-                out.list(taskServices, (each, service) -> each.string(service.name()).bool(service.isGlobal()));
+                out.list(
+                        taskServices,
+                        (each, service) -> each.string(service.name()).bool(service.isGlobal()));
             }
         }
 

@@ -185,7 +185,13 @@ final class RpcHandler implements RpcServer.Handler {
      * @param version their {@linkplain VersionedUpdate version}
      */
     @SuppressWarnings("ArrayRecordComponent") // Polls are never compared.
-    private record Poll(long since, byte[] known, long incarnation, boolean wantsAllocations, OptionalLong version, boolean wantsGrants) {
+    private record Poll(
+            long since,
+            byte[] known,
+            long incarnation,
+            boolean wantsAllocations,
+            OptionalLong version,
+            boolean wantsGrants) {
         static Poll read(ByteReader in) {
             return new Poll(
                     in.int64(),
@@ -220,7 +226,8 @@ final class RpcHandler implements RpcServer.Handler {
             return response(node, now.map(each -> each.toBytes(poll.known()))).toBytes();
         }
         long version = poll.version().getAsLong();
-        Optional<VersionedUpdate> update = await(since, state -> watches.nextUpdate(state, node, version, poll.wantsGrants()));
+        Optional<VersionedUpdate> update =
+                await(since, state -> watches.nextUpdate(state, node, version, poll.wantsGrants()));
         return response(node, update.map(VersionedUpdate::toBytes))
                 .int64(update.map(VersionedUpdate::version).orElse(version))
                 .toBytes();

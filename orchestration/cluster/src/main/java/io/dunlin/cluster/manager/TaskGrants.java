@@ -79,7 +79,9 @@ final class TaskGrants {
             return new Service(current.name(), current.hasContainers());
         }
         Service removed = services.get(id);
-        return removed == null || state.services().stream().anyMatch(each -> each.name().equalsIgnoreCase(removed.name()))
+        return removed == null
+                        || state.services().stream()
+                                .anyMatch(each -> each.name().equalsIgnoreCase(removed.name()))
                 ? null
                 : removed;
     }

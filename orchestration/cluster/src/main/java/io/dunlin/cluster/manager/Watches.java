@@ -40,7 +40,11 @@ final class Watches {
     private final UpdatePacer pacer;
     private long lastVersion;
 
-    private record Watch(Assignments known, boolean wantsAllocations, boolean wantsGrants, CompletableFuture<Assignments> response) {}
+    private record Watch(
+            Assignments known,
+            boolean wantsAllocations,
+            boolean wantsGrants,
+            CompletableFuture<Assignments> response) {}
 
     private record Sent(long version, Assignments assignments) {}
 

@@ -64,8 +64,9 @@ class SwarmAllocationsTest {
     private IpAddress startTask() throws IOException {
         apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
         apply(new Command.Attach("n", worker.node(), "Web.1.t", List.of()));
-        return IpamAddresses.ip(
-                observer.requireManager().read(state -> state.addresses("n", worker.node(), "Web.1.t")).getFirst());
+        return IpamAddresses.ip(observer.requireManager()
+                .read(state -> state.addresses("n", worker.node(), "Web.1.t"))
+                .getFirst());
     }
 
     private List<String> servicesAt(IpAddress address) {
