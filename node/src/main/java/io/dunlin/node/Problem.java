@@ -28,6 +28,9 @@ public record Problem(String kind, String subject, String detail) {
     /** A configured resource, such as an endpoint or a service, is not ready yet. */
     public static final String WAITING = "waiting";
 
+    /** Traffic is less protected than the configuration suggests. */
+    public static final String SECURITY = "security";
+
     /** An internal error persists or recurs. */
     public static final String ERROR = "error";
 }

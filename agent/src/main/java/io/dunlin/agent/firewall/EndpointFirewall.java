@@ -196,7 +196,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     private void reportClearText(String event, String member) {
         String detail = event + ", the host of node " + member + ", outside the overlay and without its encryption:"
                 + " add the option private";
-        problems = List.of(new Problem(Problem.ERROR, "endpoint " + endpointName, detail));
+        problems = List.of(new Problem(Problem.SECURITY, "endpoint " + endpointName, detail));
         warnings.accept("this program " + detail);
     }
 

@@ -65,7 +65,9 @@ final class MemberHosts implements AutoCloseable {
         var found = new HashMap<InetAddress, String>();
         for (RemoteEndpoint remote : network.remotes()) {
             IpAddress vtep = remote.spec().vtep();
-            found.put(vtep.toInetAddress(), vtep.toString());
+            if (vtep != null) {
+                found.put(vtep.toInetAddress(), vtep.toString());
+            }
         }
         node.peers().hostAddresses().forEach((address, name) -> found.put(address.toInetAddress(), name));
         listening = found;

@@ -2,12 +2,12 @@ package io.dunlin.agent.options;
 
 import io.dunlin.daemon.errors.Suggestion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -68,10 +68,11 @@ public final class IgnoredSettings {
             return Optional.empty();
         }
         String rest = letters.replaceFirst("^(io)?" + PREFIX + "(agent)?", "");
-        List<String> known = Arrays.stream(Option.values()).map(option -> letters(option.key())).toList();
-        return Suggestion.of(rest, known)
-                .or(() -> Optional.of(rest + "file").filter(known::contains))
-                .map(found -> Option.values()[known.indexOf(found)]);
+        var known = new TreeMap<String, Option>();
+        for (Option option : Option.values()) {
+            known.put(letters(option.key()), option);
+        }
+        return Optional.ofNullable(known.get(Suggestion.of(rest, known.keySet()).orElse(rest + "file")));
     }
 
     private static String letters(String name) {

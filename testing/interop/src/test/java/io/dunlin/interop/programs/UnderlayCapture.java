@@ -46,6 +46,7 @@ final class UnderlayCapture {
     private static final int OVERLAY_FIRST_OCTET = 10;
     private static final int GOSSIP_PORT = 7946;
     private static final int DATA_PATH_PORT = 4789;
+    private static final int PATH_PROBE_PORT = 7784;
     private static final int FIRST_FREE_PORT = 46_000;
     private static final int LAST_FREE_PORT = 46_999;
 
@@ -164,7 +165,7 @@ final class UnderlayCapture {
     }
 
     private static boolean isNodePort(int port) {
-        return port == GOSSIP_PORT || port == DATA_PATH_PORT || (port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT);
+        return port == GOSSIP_PORT || port == DATA_PATH_PORT || port == PATH_PROBE_PORT || (port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT);
     }
 
     private static ByteBuffer from(ByteBuffer buffer, int offset) {
