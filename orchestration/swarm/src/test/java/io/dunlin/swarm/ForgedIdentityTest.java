@@ -64,6 +64,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 @Timeout(120)
+@SuppressWarnings("NullAway.Init") // Each test calls start() with its own kind of network.
 class ForgedIdentityTest {
     private static final String PREFIX = "127.0.233.";
     private static final String NETWORK = "backend";
