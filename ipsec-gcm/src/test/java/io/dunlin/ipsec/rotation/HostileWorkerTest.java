@@ -42,6 +42,14 @@ class HostileWorkerTest {
         }
     }
 
+    /** With more nodes than a ring has keys, the rings fill up with different ones. */
+    @Test
+    void aFloodOfKeysDoesNotStopALargerSwarm() throws GeneralSecurityException {
+        try (var run = new Run(62, KeyRing.MAX_KEYS + 2)) {
+            run.attack(() -> Tactic.FLOOD);
+        }
+    }
+
     @Test
     void changingTacticsAffectNoOtherPair() throws GeneralSecurityException {
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -156,8 +156,13 @@ class AllocationUpdatesTest {
         assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", false));
         assertThat(follower.lastUpdateBytes).isLessThan(everything / 5);
 
+        apply(new Command.SetLevel("late", ClusterState.EXTENDED_LEVEL));
+        follower.catchUp();
+        assertThat(rosterOf(follower).authenticatesMessages("name-late")).isFalse();
+
         apply(new Command.SetLevel("late", ClusterState.NEWEST_LEVEL));
         follower.catchUp();
+        assertThat(rosterOf(follower).authenticatesMessages("name-late")).isTrue();
         assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", true));
 
         for (int i = 10; i < 100; i++) { // more versions than the manager remembers, and fewer shards
