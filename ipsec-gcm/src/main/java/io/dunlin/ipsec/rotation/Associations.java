@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,11 +111,11 @@ final class Associations {
     }
 
     /** Returns the key IDs and SPIs of the inbound security associations to advertise to a peer. */
-    List<Offer> offers(KeyRing ring, Peer peer) {
+    List<Offer> offers(KeyRing ring, Peer peer, Set<KeyId> withdrawn) {
         var offers = new ArrayList<Offer>();
         for (RingKey key : ring.keys()) {
             InboundSa sa = inbound(key, peer);
-            if (sa != null) {
+            if (sa != null && !withdrawn.contains(key.id())) {
                 offers.add(new Offer(key.id(), sa.spi()));
             }
         }

@@ -84,6 +84,9 @@ final class Peer {
     private KeyId lastSuspectKey;
 
     @Nullable
+    private BootId witnessBootId;
+
+    @Nullable
     private KeyId selectedKey;
 
     // ---- the peer's entries in the security association table
@@ -228,7 +231,10 @@ final class Peer {
         incarnation = new Incarnation(name, boot);
         unverifiedBootId = null;
         inbox.setRejected(false);
+        // A run of the peer that this node has forgotten in a rollback reports it before it is adopted.
+        KeyId suspect = boot.equals(witnessBootId) ? lastSuspectKey : null;
         resetNegotiation();
+        lastSuspectKey = suspect;
     }
 
     private void claim(BootId boot) {
@@ -363,10 +369,7 @@ final class Peer {
      * machine was restored from a snapshot.
      */
     boolean acknowledgesUnsentStatus(Status status, BootId ownBoot) {
-        return incarnation != null
-                && incarnation.boot().equals(status.from())
-                && ownBoot.equals(status.to())
-                && status.seen() > sequence;
+        return incarnation != null && ownBoot.equals(status.to()) && status.seen() > sequence;
     }
 
     /**
@@ -375,6 +378,7 @@ final class Peer {
      */
     void suspectRollback(Status status, KeyRing ring) {
         lastSuspectKey = ring.isBehind(status.newest()) ? status.newest() : ring.newest();
+        witnessBootId = status.from();
         if (status.seen() < MAX_SKIP) {
             skipped += status.seen() - sequence;
             sequence = status.seen();

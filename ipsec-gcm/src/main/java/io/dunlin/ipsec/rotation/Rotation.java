@@ -326,6 +326,7 @@ public final class Rotation implements AutoCloseable {
             change(ring.promote(next));
         }
         schedule.expired(ring, nowNanos).forEach(key -> retire(key, nowNanos));
+        areAdvertisementsStale |= !schedule.withdrawn().isEmpty();
         associations.wipe(nowNanos, config.grace().toNanos());
         boolean desired = isRotationRequested || needsNewKey();
         areAdvertisementsStale |= desired != wantsRotation;
@@ -638,7 +639,7 @@ public final class Rotation implements AutoCloseable {
                 wantsRotation,
                 ring.newest(),
                 peer.selectKey(ring),
-                associations.offers(ring, peer));
+                associations.offers(ring, peer, schedule.withdrawn()));
         peer.setAdvertisement(advertisement);
         isTableStale |= peer.updateTableEntry(associations.selectOutbound(ring, peer));
         return advertisement;

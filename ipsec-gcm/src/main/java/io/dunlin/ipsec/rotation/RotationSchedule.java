@@ -36,6 +36,9 @@ final class RotationSchedule {
     /** The replaced keys that only failed peers still use. */
     private final Set<KeyId> retained = new HashSet<>();
 
+    /** The replaced keys that are about to be retired although a live peer still sends with them. */
+    private final Set<KeyId> withdrawn = new HashSet<>();
+
     private @Nullable Long takeoverNanos;
     private @Nullable Long pendingSince;
 
@@ -104,6 +107,9 @@ final class RotationSchedule {
             unusedSince.remove(key);
             return false;
         }
+        if (isOverdue) {
+            withdrawn.add(key);
+        }
         if (nowNanos - unusedSince.computeIfAbsent(key, _ -> nowNanos) < graceNanos) {
             return false;
         }
@@ -112,6 +118,11 @@ final class RotationSchedule {
             return false;
         }
         return true;
+    }
+
+    /** Returns the keys that are no longer offered, so that a lagging peer can move to another one without loss. */
+    Set<KeyId> withdrawn() {
+        return withdrawn;
     }
 
     /** Returns a newer key than the current one that a full ring can do without, or null if there is none. */
@@ -131,5 +142,6 @@ final class RotationSchedule {
         neededAt.remove(key);
         unusedSince.remove(key);
         retained.remove(key);
+        withdrawn.remove(key);
     }
 }

@@ -167,7 +167,7 @@ class HostileWorkerTest {
                 for (String to : honest) {
                     if (!from.equals(to)) {
                         assertThat(cluster.packet(from, to))
-                                .as("%s: a packet from %s to %s", this, from, to)
+                                .as("%s: a packet from %s with %s to %s with %s", this, from, cluster.node(from).ring(), to, cluster.node(to).ring())
                                 .isPresent();
                         assertThat(cluster.node(from).rotation.protection()).containsEntry(to, KeyProtection.SIGNED);
                     }
