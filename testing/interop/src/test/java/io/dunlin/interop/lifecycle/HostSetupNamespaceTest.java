@@ -34,9 +34,11 @@ class HostSetupNamespaceTest {
         assertThat(web.awaitValue("ready as "))
                 .as("the first subnet that the host has no route to")
                 .isEqualTo("10.0.2.2");
-        assertThat(web.output())
-                .contains("without key-file", "join=" + a.address() + ":7946")
-                .doesNotContain("warning");
+        assertThat(web.output()).contains("without key-file", "join=" + a.address() + ":7946");
+        assertThat(web.output().lines().filter(line -> line.contains("warning")))
+                .singleElement()
+                .asString()
+                .contains("without a key");
         Path socket = Path.of(web.awaitValue("control socket "));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket.getParent())))
                 .isEqualTo("rwx------");

@@ -42,6 +42,8 @@ class StartFailureTest {
                 "the name \"web\" is in use by the node at " + first.address());
         assertFails(
                 1, "name=a,encrypted," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
+        assertFails(1, "name=a,private," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
+        assertFails(2, "name=a,private,state=state", "the option private needs the cluster's key");
         assertFails(2, "name=a,key-file=missing", "key file missing does not exist");
         assertFails(2, "name=a,subnet=127.0.0.0/8", "subnet 127.0.0.0/8 contains this host's address");
 
@@ -77,6 +79,22 @@ class StartFailureTest {
 
         assertThat(jvm.awaitExit()).isEqualTo(1);
         assertThat(jvm.output()).contains("dunlin: error: the JVM has too little memory", "-XX:MaxDirectMemorySize");
+    }
+
+    @Test
+    void privateRefusesAConfigurationFileThatIsNotPrivate() {
+        Host host = lab.loopbackHost();
+        String node = "node: a\ndataPath: {address: " + host.address() + "}\n";
+        host.write("key", KEY);
+        host.write("open.yaml", node + "gossip: {}\n");
+        host.write("plain.yaml", node + "gossip: {keyFile: key}\nnetworks: [{name: plain}]\n");
+
+        Child open = host.java(Puppet.class).agentVerbatim("private,config=open.yaml").start();
+        assertThat(open.awaitExit()).as(open.output()).isEqualTo(2);
+        assertThat(open.output()).contains("set gossip.keyFile");
+        Child plain = host.java(Puppet.class).agentVerbatim("private,config=plain.yaml").start();
+        assertThat(plain.awaitExit()).as(plain.output()).isEqualTo(1);
+        assertThat(plain.output()).contains("is not encrypted, but the option private requires it");
     }
 
     @Test
