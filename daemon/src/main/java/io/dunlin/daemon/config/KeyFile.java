@@ -23,7 +23,7 @@ public final class KeyFile {
      * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
      */
     public static KeyRing read(Path file) {
-        byte[] bytes = SecretFile.read(file, MAX_BYTES, "create a key with overlay-node keys create FILE");
+        byte[] bytes = SecretFile.read(file, MAX_BYTES, "create it with \"overlay-node keys create FILE\"");
         if (bytes.length > MAX_BYTES) {
             throw new BadInput("key file " + file + " is too long: the limit is " + MAX_BYTES
                     + " bytes, and one key needs at most 44");
