@@ -8,7 +8,11 @@ import java.util.Map;
 /** Creates the {@link Caller}s of one network. Their constructor is not public, because it is not part of the API. */
 @FunctionalInterface
 public interface CallerFactory {
-    /** @param isGranted whether the identity is verified, provided that the network is encrypted */
+    /**
+     * Creates a caller.
+     *
+     * @param isGranted whether the identity is verified, provided that the network is encrypted
+     */
     Caller create(
             String endpoint,
             String node,
