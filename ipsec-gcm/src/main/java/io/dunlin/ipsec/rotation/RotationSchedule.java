@@ -125,13 +125,13 @@ final class RotationSchedule {
         return withdrawn;
     }
 
-    /** Returns a newer key than the current one that a full ring can do without, or null if there is none. */
+    /** Returns the oldest key that a full ring can do without, or null if there is none. */
     @Nullable
     KeyId dispensable(KeyRing ring) {
         KeyId current = ring.current();
         return ring.keys().stream()
                 .map(RingKey::id)
-                .filter(key -> current != null && key.isAfter(current) && !peers.isInUse(key))
+                .filter(key -> !key.equals(current) && !peers.isInUse(key) && !retained.contains(key))
                 .findFirst()
                 .orElse(null);
     }
