@@ -67,7 +67,9 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     public List<Row> nodes() {
         return managers == null
                 ? member.nodes()
-                : member.nodes().stream().filter(row -> !isExcluded(row.owner())).toList();
+                : member.nodes().stream()
+                        .filter(row -> !isExcluded(row.owner()))
+                        .toList();
     }
 
     /** Returns whether the managers have removed a node, or do not know it. */

@@ -190,11 +190,17 @@ final class Channels {
                 .put(status)
                 .array();
         byte[] proof = authenticator.sign(digest(name, peer.name(), signed, signed.length));
-        return ByteBuffer.allocate(signed.length + proof.length).put(signed).put(proof).array();
+        return ByteBuffer.allocate(signed.length + proof.length)
+                .put(signed)
+                .put(proof)
+                .array();
     }
 
     private byte[] tag(Peer peer, byte[] message) {
-        var out = ByteBuffer.allocate(OVERHEAD + message.length).put(VERSION).put(TAGGED).put(message);
+        var out = ByteBuffer.allocate(OVERHEAD + message.length)
+                .put(VERSION)
+                .put(TAGGED)
+                .put(message);
         byte[] digest = digest(name, peer.name(), out.array(), out.position());
         return out.put(MessageKeys.tag(peer.channel().key(), digest)).array();
     }

@@ -102,7 +102,8 @@ final class KeyExchanges {
 
     /** Sends or retransmits a request if one is due, and returns whether it did. */
     private boolean request(BootId ownBoot, KeyRing ring, Peer peer, Incarnation incarnation, long nowNanos) {
-        // This node may be unable or unwilling to take the peer's newer key, and must agree on one of its own meanwhile.
+        // This node may be unable or unwilling to take the peer's newer key, and must agree on one of its own
+        // meanwhile.
         KeyId key = ring.isBehind(peer.newest()) ? ring.newest() : peer.newest();
         RingKey clusterKey = key == null ? null : ring.key(key);
         if (key == null || clusterKey == null || !peer.isAlive()) {
@@ -124,11 +125,14 @@ final class KeyExchanges {
             int length = channels.isEstablished(peer)
                     ? Math.max(config.keyLength(), clusterKey.length())
                     : ExchangeMessage.MIXED;
-            var request = new ExchangeMessage(false, ownBoot, incarnation.boot(), key, length, initiator.share(), EMPTY);
+            var request =
+                    new ExchangeMessage(false, ownBoot, incarnation.boot(), key, length, initiator.share(), EMPTY);
             exchange = Exchange.ofRequest(request, request.transcript(name, peer.name(), EMPTY), initiator);
             keys.add(key, incarnation, exchange);
         } else if (exchange.initiator() == null
-                || nowNanos - exchange.sentNanos() < peer.retryDelay(exchange.transmissions(), config.retry().toNanos())) {
+                || nowNanos - exchange.sentNanos()
+                        < peer.retryDelay(
+                                exchange.transmissions(), config.retry().toNanos())) {
             return false;
         }
         send(peer, exchange, nowNanos);
@@ -143,9 +147,7 @@ final class KeyExchanges {
         ExchangeInbox inbox = peer.inbox();
         ExchangeMessage message = inbox.peek();
         RingKey key = message == null ? null : ring.key(message.key());
-        if (message == null
-                || key == null
-                || !message.from().equals(incarnation.boot())) {
+        if (message == null || key == null || !message.from().equals(incarnation.boot())) {
             return Progress.NONE;
         }
         inbox.clear();
@@ -177,7 +179,8 @@ final class KeyExchanges {
         }
         PeerProof proof = authenticate(peer.name(), requestTranscript, request);
         HybridKem.Response response = kem.respond(request.share());
-        var reply = new ExchangeMessage(true, request.to(), request.from(), key.id(), request.keyLength(), response.share(), EMPTY);
+        var reply = new ExchangeMessage(
+                true, request.to(), request.from(), key.id(), request.keyLength(), response.share(), EMPTY);
         byte[] transcript = reply.transcript(name, peer.name(), requestTranscript);
         RingKey pairKey = pairKey(key, reply, response.secret(), transcript);
         var exchange = Exchange.ofReply(reply, requestTranscript, transcript, pairKey, proof);

@@ -106,7 +106,9 @@ final class KeyFetcher {
         if (request.isSoleSource()) {
             Penalty before = penalties.get(peer.name());
             int keys = before == null ? 1 : before.keys() + 1;
-            penalties.put(peer.name(), new Penalty(keys, nowNanos + keys * config.grace().toNanos()));
+            penalties.put(
+                    peer.name(),
+                    new Penalty(keys, nowNanos + keys * config.grace().toNanos()));
         }
         return true;
     }

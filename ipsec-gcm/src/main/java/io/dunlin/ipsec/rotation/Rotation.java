@@ -158,7 +158,8 @@ public final class Rotation implements AutoCloseable {
         this.channels = new Channels(name, authenticator, kem, outlet);
         this.fetcher = new KeyFetcher(peers, channels, config, random);
         this.schedule = new RotationSchedule(peers, config, random);
-        this.exchanges = kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
+        this.exchanges =
+                kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
         this.associations = new Associations(
                 new Incarnation(name, marked(boot)), HARD_LIMIT * config.packetLimit(), random.nextInt());
     }
@@ -616,7 +617,9 @@ public final class Rotation implements AutoCloseable {
         }
         // A member can forge a second report in the name of a peer that does not authenticate its messages.
         List<Peer> witnesses = peers.rollbackWitnesses();
-        long credible = isAuthenticated ? witnesses.stream().filter(channels::isRequired).count() : witnesses.size();
+        long credible = isAuthenticated
+                ? witnesses.stream().filter(channels::isRequired).count()
+                : witnesses.size();
         isSetBack |= credible > 1 || peers.size() == 1;
     }
 

@@ -37,7 +37,7 @@ class HostileWorkerTest {
     @ParameterizedTest
     @EnumSource
     void oneTacticAffectsNoOtherPair(Tactic tactic) throws GeneralSecurityException {
-        try (var run = new Run(tactic.ordinal(), 3)) {
+        try (var run = new Run(List.of(Tactic.values()).indexOf(tactic), 3)) {
             run.attack(() -> tactic);
         }
     }
@@ -167,7 +167,13 @@ class HostileWorkerTest {
                 for (String to : honest) {
                     if (!from.equals(to)) {
                         assertThat(cluster.packet(from, to))
-                                .as("%s: a packet from %s with %s to %s with %s", this, from, cluster.node(from).ring(), to, cluster.node(to).ring())
+                                .as(
+                                        "%s: a packet from %s with %s to %s with %s",
+                                        this,
+                                        from,
+                                        cluster.node(from).ring(),
+                                        to,
+                                        cluster.node(to).ring())
                                 .isPresent();
                         assertThat(cluster.node(from).rotation.protection()).containsEntry(to, KeyProtection.SIGNED);
                     }

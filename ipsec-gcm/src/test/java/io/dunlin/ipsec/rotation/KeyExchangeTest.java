@@ -346,7 +346,8 @@ class KeyExchangeTest {
                         new ExchangeMessage(false, one, one, key, 0, share, none).transcript("a", "bc", none),
                         new ExchangeMessage(true, two, one, key, 0, share, none).transcript("a", "bc", none),
                         new ExchangeMessage(true, one, two, key, 0, share, none).transcript("a", "bc", none),
-                        new ExchangeMessage(true, one, one, new KeyId(1, 2), 0, share, none).transcript("a", "bc", none),
+                        new ExchangeMessage(true, one, one, new KeyId(1, 2), 0, share, none)
+                                .transcript("a", "bc", none),
                         new ExchangeMessage(true, one, one, key, 16, share, none).transcript("a", "bc", none),
                         new ExchangeMessage(true, one, one, key, 0, new byte[] {2}, none).transcript("a", "bc", none)))
                 .extracting(HexFormat.of()::formatHex)

@@ -289,7 +289,8 @@ final class KeyForger implements AutoCloseable {
         digest.update("dunlin key message 1".getBytes(UTF_8));
         for (String each : List.of(from, to)) {
             byte[] name = each.getBytes(UTF_8);
-            digest.update(concat(ByteBuffer.allocate(Integer.BYTES).putInt(name.length).array(), name));
+            digest.update(concat(
+                    ByteBuffer.allocate(Integer.BYTES).putInt(name.length).array(), name));
         }
         return digest.digest(bytes);
     }
@@ -301,7 +302,10 @@ final class KeyForger implements AutoCloseable {
     }
 
     private static byte[] concat(byte[] first, byte[] second) {
-        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     @Override

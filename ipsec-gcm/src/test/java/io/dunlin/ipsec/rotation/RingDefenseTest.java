@@ -136,7 +136,9 @@ class RingDefenseTest {
             assertTraffic("a", "c");
         }
         assertThat(cluster.node("a").epoch()).isEqualTo(3);
-        assertThat(cluster.node("b").ring().hasSingleKey()).as("b has had no packet from c").isTrue();
+        assertThat(cluster.node("b").ring().hasSingleKey())
+                .as("b has had no packet from c")
+                .isTrue();
 
         cluster.advance(Duration.ofMinutes(3));
         assertThat(cluster.node("a").ring().hasSingleKey()).isTrue();

@@ -53,7 +53,8 @@ final class GossipKeys {
 
     private static byte[] hkdf(byte[] salt, byte[] key) {
         try {
-            var parameters = HKDFParameterSpec.ofExtract().addSalt(salt).addIKM(key).thenExpand(null, key.length);
+            var parameters =
+                    HKDFParameterSpec.ofExtract().addSalt(salt).addIKM(key).thenExpand(null, key.length);
             return KDF.getInstance("HKDF-SHA256").deriveData(parameters);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not provide HKDF", e);

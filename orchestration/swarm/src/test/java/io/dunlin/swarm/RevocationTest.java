@@ -103,10 +103,14 @@ class RevocationTest {
         offline.close();
 
         label = thief.membership().assignments().orElseThrow().view().swarm();
-        byte[] managersKey = thief.membership().assignments().orElseThrow().gossipKeys().getFirst();
+        byte[] managersKey =
+                thief.membership().assignments().orElseThrow().gossipKeys().getFirst();
         byte[] ringKey = ringKey("thief");
         byte[] mixedKey = KDF.getInstance("HKDF-SHA256")
-                .deriveData(HKDFParameterSpec.ofExtract().addSalt(managersKey).addIKM(ringKey).thenExpand(null, ringKey.length));
+                .deriveData(HKDFParameterSpec.ofExtract()
+                        .addSalt(managersKey)
+                        .addIKM(ringKey)
+                        .thenExpand(null, ringKey.length));
         assertThat(canGossip(managersKey)).isTrue();
         assertThat(canGossip(mixedKey)).isTrue();
         Link link = dial(managersKey);
@@ -125,17 +129,23 @@ class RevocationTest {
         assertThat(victim.node().keyProtection()).doesNotContainKey("thief");
 
         keep(SwarmNode.resume(config("manager", 1)).orElseThrow());
-        awaitSigned(victim.node(), keep(SwarmNode.resume(config("offline", 4)).orElseThrow()).overlay());
+        awaitSigned(
+                victim.node(),
+                keep(SwarmNode.resume(config("offline", 4)).orElseThrow()).overlay());
     }
 
     private byte[] ringKey(String node) throws Exception {
-        try (var ring = new KeyRingFile(directory.resolve(node + ".ring")).read().orElseThrow()) {
+        try (var ring =
+                new KeyRingFile(directory.resolve(node + ".ring")).read().orElseThrow()) {
             return ring.derived("gossip").getFirst();
         }
     }
 
     private boolean canGossip(byte[] key) throws Exception {
-        GossipConfig config = GossipConfig.named("probe-" + probes++).label(label).listen("127.0.184.9:0").encrypted(keep(KeyRing.of(key)));
+        GossipConfig config = GossipConfig.named("probe-" + probes++)
+                .label(label)
+                .listen("127.0.184.9:0")
+                .encrypted(keep(KeyRing.of(key)));
         try (Gossip gossip = Gossip.start(config)) {
             boolean hasJoined = gossip.join(List.of(VICTIM)).get().answered() > 0;
             gossip.leave(Duration.ofSeconds(1)).exceptionally(_ -> null).get();
@@ -144,7 +154,8 @@ class RevocationTest {
     }
 
     private Link dial(byte[] key) throws Exception {
-        var silent = (LinkListener) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {LinkListener.class}, (_, _, _) -> null);
+        var silent = (LinkListener) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LinkListener.class}, (_, _, _) -> null);
         var identity = new Links.Identity("probe-" + probes++, label, keep(KeyRing.of(key)));
         return keep(Links.start(identity, LinkSettings.NONE, silent, System::nanoTime, host.random(), 1 << 28))
                 .dial(List.of(VICTIM), "victim", Duration.ofSeconds(10))
@@ -168,6 +179,7 @@ class RevocationTest {
         var _ = membership.await(_ -> true, MINUTE);
         GossipConfig gossip = keep(SwarmGossip.of(membership, host)).config(address, address);
         NodeConfig node = SwarmSettings.complete(config.node(), membership, gossip);
-        return new Worker(membership, keep(OverlayNode.start(node, config.options(), new SwarmManagers(membership, host))));
+        return new Worker(
+                membership, keep(OverlayNode.start(node, config.options(), new SwarmManagers(membership, host))));
     }
 }

@@ -123,7 +123,8 @@ public final class Roster {
     }
 
     private boolean lists(NodeEntry node) {
-        return Entry.of(node).equals(byName.get(node.name())) && authenticates(node) == authenticatesMessages(node.name());
+        return Entry.of(node).equals(byName.get(node.name()))
+                && authenticates(node) == authenticatesMessages(node.name());
     }
 
     boolean isLarge() {
@@ -132,8 +133,7 @@ public final class Roster {
 
     /** Returns the roster of the given nodes, which are sorted by ID. Returns this roster if nothing has changed. */
     Roster update(Collection<NodeEntry> nodes) {
-        if (nodes.size() == byName.size()
-                && nodes.stream().allMatch(this::lists)) {
+        if (nodes.size() == byName.size() && nodes.stream().allMatch(this::lists)) {
             return this;
         }
         int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(nodes.size())));

@@ -250,13 +250,15 @@ class FormerManagerTest {
         Membership removed = join(3, Role.WORKER);
         byte[] old = oldRoot.gossipKeys(0).getFirst();
         assertThat(first.change(new Command.RemoveNode(removed.node(), false))).isEqualTo(Outcome.DONE);
-        await(() -> worker.assignments().filter(each -> each.view().removals() == 1).isPresent());
+        await(() ->
+                worker.assignments().filter(each -> each.view().removals() == 1).isPresent());
         assertThat(worker.assignments().orElseThrow().gossipKeys()).contains(old);
 
         assertThat(first.change(new Command.ScheduleKeys(Long.MAX_VALUE))).isEqualTo(Outcome.DONE);
 
         await(() -> worker.assignments().orElseThrow().view().keysDueMillis() == Long.MAX_VALUE);
-        assertThat(worker.assignments().orElseThrow().gossipKeys()).containsOnly(oldRoot.gossipKeys(1).getFirst());
+        assertThat(worker.assignments().orElseThrow().gossipKeys())
+                .containsOnly(oldRoot.gossipKeys(1).getFirst());
     }
 
     @Test

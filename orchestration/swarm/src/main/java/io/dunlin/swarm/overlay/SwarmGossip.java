@@ -29,7 +29,8 @@ public final class SwarmGossip implements AutoCloseable {
     /** Starts tracking the gossip keys. The node must already have received its assignments. */
     public static SwarmGossip of(ClusterMember membership, Host host) {
         Assignments first = membership.assignments().orElseThrow();
-        var gossip = new SwarmGossip(membership, new ManagedGossipKeys(first.view().removals(), first.gossipKeys(), host));
+        var gossip =
+                new SwarmGossip(membership, new ManagedGossipKeys(first.view().removals(), first.gossipKeys(), host));
         membership.addListener(gossip.listener);
         return gossip;
     }
