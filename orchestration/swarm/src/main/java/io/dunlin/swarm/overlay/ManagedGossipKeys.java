@@ -1,37 +1,49 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.InterruptedIOException;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a gossip key ring equal to the keys from the managers. A removed node knows the key of the previous generation,
- * so that key is accepted only while the other nodes learn of the new one. The managers withdraw it too, but they may be
- * down or run version 0.3.0. Thread-safe.
+ * Keeps a gossip key ring equal to the keys from the managers. A removed node knows the keys of earlier generations, so
+ * each of those is accepted only for a minute, while the other nodes learn of its successor. The managers withdraw it
+ * too, but they may be down or run version 0.3.0. Thread-safe.
  */
 final class ManagedGossipKeys implements AutoCloseable {
+    /** In a burst of removals, the first keys are kept, because the nodes that lag behind have those. */
+    private static final int MAX_RETIRING = 3;
+
     private final KeyRing ring;
     private final Host host;
 
     // Guarded by this.
     private int generation;
-    private List<byte[]> keys;
+    private List<Bytes> current;
     private boolean isClosed;
 
-    /** The thread that retires the previous generation, or null if it is retired. */
-    private @Nullable Thread retirement;
+    /** The keys of earlier generations that are still accepted, each with the thread that will retire it. */
+    private final Map<Bytes, Thread> retiring = new LinkedHashMap<>();
 
     /** A node that starts sends with the current key, so the previous one would be of no use to it. */
     ManagedGossipKeys(int generation, List<byte[]> keys, Host host) {
         this.ring = KeyRing.of(keys.getFirst());
         this.host = host;
         this.generation = generation;
-        this.keys = keys;
+        this.current = currentOf(generation, keys);
         install();
+    }
+
+    private static List<Bytes> currentOf(int generation, List<byte[]> keys) {
+        return IntStream.range(0, keys.size())
+                .filter(index -> index % 2 == 0 || generation == 0)
+                .mapToObj(index -> Bytes.wrap(keys.get(index)))
+                .toList();
     }
 
     KeyRing ring() {
@@ -43,46 +55,46 @@ final class ManagedGossipKeys implements AutoCloseable {
         if (isClosed) {
             return;
         }
-        keys = nextKeys;
+        var known = new ArrayList<>(current);
+        nextKeys.forEach(key -> known.add(Bytes.wrap(key)));
+        current = currentOf(nextGeneration, nextKeys);
         if (nextGeneration != generation) {
             generation = nextGeneration;
-            cancelRetirement();
-            retirement = Thread.ofVirtual().name("dunlin-gossip-key").start(this::retireLater);
+            known.removeAll(current);
+            known.forEach(this::startRetiring);
         }
         install();
     }
 
-    private void retireLater() {
+    private void startRetiring(Bytes key) {
+        if (retiring.size() < MAX_RETIRING) {
+            retiring.computeIfAbsent(
+                    key, _ -> Thread.ofVirtual().name("dunlin-gossip-key").start(() -> retireLater(key)));
+        }
+    }
+
+    private void retireLater(Bytes key) {
         try {
             host.pause(RequestedRotations.REPEAT_DELAY);
         } catch (InterruptedIOException _) {
-            return; // There is a newer generation, or the node has stopped.
+            return; // The node has stopped.
         }
         synchronized (this) {
-            if (Thread.currentThread().equals(retirement)) {
-                retirement = null;
+            retiring.remove(key);
+            if (!isClosed) {
                 install();
             }
         }
     }
 
-    private void cancelRetirement() {
-        if (retirement != null) {
-            retirement.interrupt();
-            retirement = null;
-        }
-    }
-
     private void install() {
-        List<byte[]> accepted = IntStream.range(0, keys.size())
-                .filter(index -> index % 2 == 0 || generation == 0 || retirement != null)
-                .mapToObj(keys::get)
-                .toList();
-        accepted.forEach(ring::install);
-        var _ = ring.use(accepted.getFirst());
+        var accepted = new ArrayList<>(current);
+        accepted.addAll(retiring.keySet());
+        accepted.forEach(key -> ring.install(key.array()));
+        var _ = ring.use(current.getFirst().array());
         for (KeyRing.Key each : ring.keys()) {
             byte[] key = each.getEncoded();
-            if (key != null && accepted.stream().noneMatch(other -> Arrays.equals(other, key))) {
+            if (key != null && !accepted.contains(Bytes.wrap(key))) {
                 var _ = ring.remove(key);
             }
         }
@@ -91,7 +103,7 @@ final class ManagedGossipKeys implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        cancelRetirement();
+        retiring.values().forEach(Thread::interrupt);
         ring.close();
     }
 }

@@ -43,6 +43,20 @@ class ManagedGossipKeysTest {
     }
 
     @Test
+    void aBurstOfRemovalsDoesNotCutOffANodeThatLagsBehind() {
+        try (var keys = new ManagedGossipKeys(0, keys(0), host)) {
+            for (int generation = 1; generation <= 20; generation++) {
+                keys.update(generation, keys(generation, generation - 1));
+            }
+            assertThat(accepted(keys)).startsWith(20).containsExactlyInAnyOrder(20, 0, 1, 2);
+
+            minute.countDown();
+            await(() -> keys.ring().keys().size() == 1);
+            assertThat(accepted(keys)).containsExactly(20);
+        }
+    }
+
+    @Test
     void aRestartDoesNotReviveThePreviousKey() {
         try (var keys = new ManagedGossipKeys(1, keys(1, 0), host)) {
             assertThat(accepted(keys)).containsExactly(1);
