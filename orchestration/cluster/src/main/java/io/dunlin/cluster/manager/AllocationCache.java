@@ -44,6 +44,9 @@ final class AllocationCache {
     private boolean isPublished;
     private Roster roster = Roster.EMPTY;
 
+    /** The names of the nodes that do not sign. Unlike the roster, this set rarely changes when a node joins. */
+    private Set<String> unsigned = Set.of();
+
     /** The tasks as of {@link #tasksEpoch}. They are updated when they are first needed after a state change. */
     private TaskGrants tasks = TaskGrants.NONE;
 
@@ -59,7 +62,7 @@ final class AllocationCache {
             List<ClusterState.Attached> endpoints,
             Map<String, List<TaskGrants.Candidate>> tasksByNode,
             List<TaskService> taskServices,
-            Roster roster) {}
+            Set<String> unsigned) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
@@ -94,7 +97,14 @@ final class AllocationCache {
         seen = state;
         seenChanges = state.changes();
         epoch++;
-        roster = roster.update(state.nodes());
+        Roster updated = roster.update(state.nodes());
+        if (!updated.equals(roster)) {
+            unsigned = state.nodes().stream()
+                    .map(NodeEntry::name)
+                    .filter(name -> updated.find(name).filter(Roster.Entry::signs).isEmpty())
+                    .collect(Collectors.toSet());
+        }
+        roster = updated;
         isPublished = state.nodes().stream().allMatch(node -> node.role() != Role.MANAGER || node.level() >= LEVEL);
         Set<String> networks = state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet());
         byNetwork.keySet().removeIf(key -> !networks.contains(key.network()));
@@ -114,7 +124,7 @@ final class AllocationCache {
                 state.attached(network.id()),
                 hasGrants || !network.isAttachable() ? tasks.in(network.id()) : Map.of(),
                 hasGrants && network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of(),
-                hasGrants ? roster : Roster.EMPTY);
+                hasGrants ? unsigned : Set.of());
         NetworkAllocations allocations = cached != null && cached.source().equals(source)
                 ? cached.allocations()
                 : NetworkAllocations.of(network.id(), entries(state, source, hasGrants), source.taskServices());
@@ -137,7 +147,7 @@ final class AllocationCache {
                     .sorted()
                     .toList();
             Optional<Grants> grants =
-                    hasGrants ? Optional.of(grants(state, node, endpoints, tasks, source.roster())) : Optional.empty();
+                    hasGrants ? Optional.of(grants(state, node, endpoints, tasks, source.unsigned())) : Optional.empty();
             entries.add(new Entry(node.name(), addresses(endpoints.stream()), services, grants));
         }));
         return entries;
@@ -148,13 +158,12 @@ final class AllocationCache {
             NodeEntry node,
             List<ClusterState.Attached> endpoints,
             List<TaskGrants.Candidate> tasks,
-            Roster roster) {
+            Set<String> unsigned) {
         Optional<Scope> scope = state.scope(node.id());
         // An ingress endpoint matches the rule "outside", which no scope grants.
         List<Address> ingress = addresses(endpoints.stream()
                 .filter(each -> scope.isEmpty() && each.endpoint().equals(node.ingressEndpoint())));
-        boolean signs = roster.find(node.name()).filter(Roster.Entry::signs).isPresent();
-        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, signs);
+        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, !unsigned.contains(node.name()));
     }
 
     private static List<Address> addresses(Stream<ClusterState.Attached> endpoints) {
