@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A worker with a valid certificate and its own keys, which uses addresses without allocating them and checks nothing. */
@@ -81,9 +82,16 @@ final class HostileWorker implements AutoCloseable {
     private static Managers lying(Managers real) {
         return proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {
             case "addresses" -> selfServing((AddressAuthority) method.invoke(real, arguments));
-            case "allocations" -> Allocations.UNCHECKED; // so it sees no conflict itself
+            case "allocations" -> blindToServices();
             default -> method.invoke(real, arguments);
         });
+    }
+
+    /** Accepts every endpoint and no service, so that the worker sees no conflict itself. */
+    private static Allocations blindToServices() {
+        return proxy(
+                Allocations.class,
+                (_, method, arguments) -> method.getName().equals("admit") ? Optional.of(arguments[3]) : false);
     }
 
     private static AddressAuthority selfServing(AddressAuthority real) {
