@@ -184,7 +184,7 @@ final class KeyForger implements AutoCloseable {
             Seen receiver = statuses.get(List.of(to, from));
             if (sender != null && receiver != null) {
                 KeyId next = after(receiver.newest(), 1 + random.nextInt(3), random.nextLong());
-                long seen = receiver.number() + random.nextInt(2) * 100;
+                long seen = receiver.number() + random.nextInt(2) * 100L;
                 send(from, to, status(sender.boot(), receiver.boot(), sender.number() + 1, seen, next));
                 send(from, to, grant(next));
                 send(from, to, new byte[] {FRAGMENT, 0, 2, 1, 2, 3, 4, 5});
