@@ -63,9 +63,12 @@ final class CreateKeyCommand implements Runnable {
         var key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
         ByteBuffer line = US_ASCII.encode(Base64.getEncoder().encodeToString(key) + "\n");
-        FileAttribute<?>[] attributes = file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
-                : new FileAttribute<?>[0];
+        FileAttribute<?>[] attributes =
+                file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                        }
+                        : new FileAttribute<?>[0];
         try (var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes)) {
             while (line.hasRemaining()) {
                 channel.write(line);

@@ -14,7 +14,12 @@ import picocli.CommandLine.Command;
 @Command(
         name = "keys",
         description = "Manage the keys of encrypted networks.",
-        subcommands = {CreateKeyCommand.class, KeysCommand.Ls.class, KeysCommand.Rotate.class, KeysCommand.Wireshark.class},
+        subcommands = {
+            CreateKeyCommand.class,
+            KeysCommand.Ls.class,
+            KeysCommand.Rotate.class,
+            KeysCommand.Wireshark.class
+        },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "  overlay-node keys create cluster.key     # create the key of a cluster",

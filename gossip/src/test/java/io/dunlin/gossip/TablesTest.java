@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how table replication recovers from faults. */
 class TablesTest {
@@ -259,7 +259,13 @@ class TablesTest {
         cluster.run(SECOND);
         long limit = Incarnations.latestPlausibleMillis(cluster.node("n1").currentTimeMillis());
         var forged = new RowRange(
-                "n0", isAtTheLimit ? limit : Long.MAX_VALUE, 0, 1, 1, 0, List.of(new Entry("t", "k", 1, Bytes.utf8("forged"))));
+                "n0",
+                isAtTheLimit ? limit : Long.MAX_VALUE,
+                0,
+                1,
+                1,
+                0,
+                List.of(new Entry("t", "k", 1, Bytes.utf8("forged"))));
         cluster.node("n1").layer.message(TableCodec.encode(new Update(forged)));
         cluster.run(SECOND.multipliedBy(5));
         for (var node : cluster.up()) {

@@ -164,7 +164,9 @@ public final class NetworkPolicies {
             return outsideClients.computeIfAbsent(
                     endpoint,
                     _ -> new OutsideClients(
-                            node.guards(), network.vni(), endpoint.spec().addresses().getFirst()));
+                            node.guards(),
+                            network.vni(),
+                            endpoint.spec().addresses().getFirst()));
         }
     }
 

@@ -58,7 +58,9 @@ class WindowRulesTest {
         TcpConnection connection = script.establish(WIDE);
         connection.allowEviction(() -> {});
 
-        Segment last = script.take(FLAG_ACK, FIRST, script.own, WIDE, 20_000).advanceTime(5000).last();
+        Segment last = script.take(FLAG_ACK, FIRST, script.own, WIDE, 20_000)
+                .advanceTime(5000)
+                .last();
 
         assertThat(last.acknowledgment).isEqualTo(FIRST + ReceiveAllowance.ALWAYS_ACKNOWLEDGED);
         assertThat(last.window).isZero();

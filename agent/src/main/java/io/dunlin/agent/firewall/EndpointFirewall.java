@@ -77,7 +77,8 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
         this.warnings = warnings;
         this.endpointName = endpoint.spec().name();
         this.rules = network.policies().outsideClients(endpoint);
-        this.openPorts = policy.openPorts().stream().mapToInt(Integer::intValue).sorted().toArray();
+        this.openPorts =
+                policy.openPorts().stream().mapToInt(Integer::intValue).sorted().toArray();
         this.members = isEncrypted ? new MemberHosts(node, network, warnings) : null;
         node.health().include(() -> problems);
     }
@@ -179,7 +180,8 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
             }
             return;
         }
-        String refusal = "refused to send to " + HostPort.text(destination) + " in clear text, because this program is private and "
+        String refusal = "refused to send to " + HostPort.text(destination)
+                + " in clear text, because this program is private and "
                 + (member == null
                         ? "the host's network would carry it to other members: use a network with the option multicast"
                         : "that is the host of node " + member + ": use an overlay name or address");

@@ -23,7 +23,8 @@ import java.util.Set;
  * @param broadcasts the broadcast addresses of its networks
  */
 record LocalHost(Set<InetAddress> addresses, List<InetAddress> external, Set<InetAddress> broadcasts) {
-    static final LocalHost UNKNOWN = new LocalHost(Set.of(), List.of(), Set.of(InetAddress.ofLiteral("255.255.255.255")));
+    static final LocalHost UNKNOWN =
+            new LocalHost(Set.of(), List.of(), Set.of(InetAddress.ofLiteral("255.255.255.255")));
 
     /** Subnets with a longer prefix have no broadcast address (RFC 3021). */
     private static final int MAX_BROADCAST_PREFIX = 30;
@@ -44,7 +45,9 @@ record LocalHost(Set<InetAddress> addresses, List<InetAddress> external, Set<Ine
             if (isUnderlay || (device.isUp() && !device.isLoopback() && !isBridge(device))) {
                 external.addAll(
                         isUnderlay ? 0 : external.size(),
-                        own.stream().filter(each -> !each.isLinkLocalAddress() && !each.isLoopbackAddress()).toList());
+                        own.stream()
+                                .filter(each -> !each.isLinkLocalAddress() && !each.isLoopbackAddress())
+                                .toList());
             }
             if (!device.isLoopback()) {
                 device.getInterfaceAddresses().forEach(each -> addBroadcasts(each, broadcasts));

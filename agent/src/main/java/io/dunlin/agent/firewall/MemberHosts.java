@@ -46,7 +46,11 @@ final class MemberHosts implements AutoCloseable {
         if (member == null && table != null) {
             member = table.owners().get(address);
         }
-        return member == null || address.isLoopbackAddress() || local.addresses().contains(address) ? null : member;
+        return member == null
+                        || address.isLoopbackAddress()
+                        || local.addresses().contains(address)
+                ? null
+                : member;
     }
 
     /** Returns whether a datagram to the address may reach any host nearby. */

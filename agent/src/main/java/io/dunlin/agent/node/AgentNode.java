@@ -261,8 +261,8 @@ public final class AgentNode {
     private void checkNetwork(OverlayNode node, OverlayNetwork network, NodePlan plan) throws IOException {
         NetworkSpec spec = network.spec();
         if (options.isEncrypted() && !spec.isEncrypted()) {
-            throw new IOException(
-                    "network \"" + spec.name() + "\" is not encrypted, but the option " + options.encryptionOption() + " requires it");
+            throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option "
+                    + options.encryptionOption() + " requires it");
         }
         if (options.hasMulticast() && !network.options().hasMulticast()) {
             throw new IOException(

@@ -96,7 +96,8 @@ final class GossipCluster implements Cluster {
         isOpen = risk.isPresent();
         if (isOpen) {
             Console.demote(" has no key: ");
-            Console.warn("without a key, anyone who can reach " + Objects.requireNonNull(gossip).listen()
+            Console.warn("without a key, anyone who can reach "
+                    + Objects.requireNonNull(gossip).listen()
                     + " can join, take over names and replace access rules: run \"overlay-node keys create cluster.key\","
                     + (file.isPresent() ? " and set gossip.keyFile" : " and add private,key-file=cluster.key")
                     + " on all members");

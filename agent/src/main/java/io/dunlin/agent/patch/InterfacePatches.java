@@ -86,14 +86,10 @@ final class InterfacePatches implements PatchGroup {
                         ENUMERATION,
                         values -> Caller.isAgent()
                                 ? null
-                                : Collections.enumeration(listing(
-                                                added,
-                                                Collections.list((Enumeration<?>) values[0]).stream(),
-hidesHost)
-                                        .toList())),
-                Map.entry(
-                        STREAM,
-                        values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hidesHost)),
+                                : Collections.enumeration(
+                                        listing(added, Collections.list((Enumeration<?>) values[0]).stream(), hidesHost)
+                                                .toList())),
+                Map.entry(STREAM, values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hidesHost)),
                 Map.entry(BY_NAME, finding(added, List.of(NAME))),
                 Map.entry(BY_INDEX, finding(added, List.of(INDEX))),
                 // MulticastSocket.setInterface needs this in the agent's own sockets, and no underlay has these

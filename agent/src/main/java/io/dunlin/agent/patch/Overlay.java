@@ -38,7 +38,9 @@ public interface Overlay {
 
     /** Returns the access of the JVM's channels to the host. */
     default HostAccess hostAccess() {
-        return HostAccess.except(this::contains).withWildcardOnHost(listensOnHost()).withFirewall(firewall());
+        return HostAccess.except(this::contains)
+                .withWildcardOnHost(listensOnHost())
+                .withFirewall(firewall());
     }
 
     /** Returns whether the address is in one of the overlay's subnets. */

@@ -87,7 +87,10 @@ class RoutedSocket extends ForwardingSocket {
             isOverlay = false;
         }
         HostFirewall firewall = router.routing().firewall();
-        if (!isOverlay && !remote.isUnresolved() && firewall.isWatched(remote.getAddress()) && !Caller.isAgentBehindJdk()) {
+        if (!isOverlay
+                && !remote.isUnresolved()
+                && firewall.isWatched(remote.getAddress())
+                && !Caller.isAgentBehindJdk()) {
             firewall.checkDestination(0, remote);
         }
         SocketDelegate chosen = choose(remote, isOverlay);

@@ -31,7 +31,11 @@ final class SocketRouter {
     SocketRouter(Overlay overlay, PlatformSockets platform) {
         this.overlay = overlay;
         this.routing = Routing.withHost(
-                overlay.sockets(), SelectorProvider.provider(), overlay::contains, overlay.listensOnHost(), overlay.firewall());
+                overlay.sockets(),
+                SelectorProvider.provider(),
+                overlay::contains,
+                overlay.listensOnHost(),
+                overlay.firewall());
         this.platform = platform;
     }
 

@@ -93,13 +93,15 @@ class AgentOptionsTest {
 
     @Test
     void privateRequiresEncryptionAndKeepsListenersOnLoopback() {
-        AgentOptions flag = AgentOptions.parse("private,encrypted=false,key-file=k,host-port=80,host-port=8081", Map.of());
+        AgentOptions flag =
+                AgentOptions.parse("private,encrypted=false,key-file=k,host-port=80,host-port=8081", Map.of());
 
         assertThat(flag.isEncrypted()).isTrue();
         assertThat(flag.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of(80, 8081)));
         assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_PRIVATE", "true", "DUNLIN_HOST_PORT", "80, 8081")))
                 .isEqualTo(flag);
-        assertThat(AgentOptions.parse("private,token-file=t,listen=overlay", Map.of()).host())
+        assertThat(AgentOptions.parse("private,token-file=t,listen=overlay", Map.of())
+                        .host())
                 .isEqualTo(new HostPolicy(true, Exposure.NONE, Set.of()));
     }
 
@@ -137,7 +139,21 @@ class AgentOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TASK", "TASK_ID", "DEMO_OUTSIDE", "LAB", "LAB_PREFIX", "0", "HOME", "SERVICE_HOST", "PORT", "KEY", "HOST", "HTTP_PORT", "PRIVATE_KEY"})
+    @CsvSource({
+        "TASK",
+        "TASK_ID",
+        "DEMO_OUTSIDE",
+        "LAB",
+        "LAB_PREFIX",
+        "0",
+        "HOME",
+        "SERVICE_HOST",
+        "PORT",
+        "KEY",
+        "HOST",
+        "HTTP_PORT",
+        "PRIVATE_KEY"
+    })
     void otherVariablesAreIgnored(String name) {
         assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_" + name, "x")))
                 .isEqualTo(AgentOptions.parse("key-file=k", Map.of()));

@@ -45,7 +45,16 @@ class IgnoredSettingsTest {
     @Test
     void effectiveAndUnrelatedSettingsAreNotReported() {
         Map<String, String> environment = Map.of(
-                "DUNLIN_KEY_FILE", "", "DUNLIN_PRIVATE", "true", "DUNLIN_NAME", "", "DUNLIN_TASK", "web.1", "name", "x");
+                "DUNLIN_KEY_FILE",
+                "",
+                "DUNLIN_PRIVATE",
+                "true",
+                "DUNLIN_NAME",
+                "",
+                "DUNLIN_TASK",
+                "web.1",
+                "name",
+                "x");
 
         assertThat(IgnoredSettings.find("key-file=k", environment, Set.of("dunlin.task", "dunlin", "user.name")))
                 .isEmpty();

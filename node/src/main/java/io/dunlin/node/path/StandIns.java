@@ -67,7 +67,8 @@ public final class StandIns {
             var entry = new Entry(standIn, IpAddress.of(listener.getAddress()), listener.getPort());
             byStandIn.put(0, standIn.high(), standIn.low(), entry);
             if (taken.add(listener)) {
-                byListener.put(entry.port(), entry.address().high(), entry.address().low(), entry);
+                byListener.put(
+                        entry.port(), entry.address().high(), entry.address().low(), entry);
             }
             ports.set(entry.port(), entry.port() != CLUSTER_PORT);
         });

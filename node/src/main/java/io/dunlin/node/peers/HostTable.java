@@ -28,7 +28,10 @@ public final class HostTable {
 
     /** Replaces this host's addresses. Only the first {@value HostRecord#MAX_ADDRESSES} are announced. */
     public void announce(List<InetAddress> addresses) {
-        var host = new HostRecord(addresses.stream().limit(HostRecord.MAX_ADDRESSES).map(IpAddress::of).toList());
+        var host = new HostRecord(addresses.stream()
+                .limit(HostRecord.MAX_ADDRESSES)
+                .map(IpAddress::of)
+                .toList());
         member.put(table, member.config().name(), host.encode());
     }
 
@@ -48,7 +51,8 @@ public final class HostTable {
         for (Row row : rows) {
             if (row.key().equals(row.owner()) && !row.owner().equals(self)) {
                 HostRecord.decode(row.value())
-                        .ifPresent(host -> host.addresses().forEach(each -> owners.put(each.toInetAddress(), row.owner())));
+                        .ifPresent(host ->
+                                host.addresses().forEach(each -> owners.put(each.toInetAddress(), row.owner())));
             }
         }
         snapshot = new Snapshot(rows, owners);

@@ -60,7 +60,13 @@ public final class DataPaths implements AutoCloseable {
     private final StandIns standIns;
 
     private DataPaths(
-            List<DataPath> all, FlowTable flows, PathTable paths, ExtraSockets extraSockets, StandIns standIns, int port, String remark) {
+            List<DataPath> all,
+            FlowTable flows,
+            PathTable paths,
+            ExtraSockets extraSockets,
+            StandIns standIns,
+            int port,
+            String remark) {
         this.standIns = standIns;
         this.paths = paths;
         this.extraSockets = extraSockets;

@@ -29,7 +29,8 @@ class HostRecordTest {
     void aTruncatedOrOversizedValueIsNoRecord() {
         byte[] whole = HOST.encode().array();
         for (int length = 0; length < whole.length; length++) {
-            assertThat(HostRecord.decode(Bytes.wrap(Arrays.copyOf(whole, length)))).isEmpty();
+            assertThat(HostRecord.decode(Bytes.wrap(Arrays.copyOf(whole, length))))
+                    .isEmpty();
         }
         assertThat(HostRecord.decode(bytes("0121" + "04c0a82701".repeat(33)))).isEmpty();
     }

@@ -95,11 +95,13 @@ final class GossipForger implements AutoCloseable {
         long incarnation = Instant.now().getEpochSecond() - INCARNATION_EPOCH + forged;
         long generation = Instant.now().toEpochMilli() + forged;
         switch (forgery) {
-            case MOVE_VICTIM -> announce(victim.name(), generation, recordAt(self).encode(), victimRows);
+            case MOVE_VICTIM ->
+                announce(victim.name(), generation, recordAt(self).encode(), victimRows);
             case SIGN_FOR_VICTIM -> announceSigned(victim.name(), generation, self, victimRows);
             case TAKE_ADDRESS -> announceSigned(self.name(), generation, victim, ownRows);
             case TAKE_ENDPOINTS -> announceSigned(self.name(), generation, self, allRows());
-            case GIVE_ENDPOINTS -> announce(victim.name(), generation, victimRows.getFirst().value(), allRows());
+            case GIVE_ENDPOINTS ->
+                announce(victim.name(), generation, victimRows.getFirst().value(), allRows());
             case INVENT_NODE -> {
                 send(new Message.Alive(incarnation, "invented", self.address(), self.meta(), self.versions()));
                 announceSigned("invented", generation, self, victimRows);

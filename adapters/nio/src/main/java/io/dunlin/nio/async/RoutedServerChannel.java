@@ -43,7 +43,10 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
      *
      * @param local the address that the program sees, which may be wider than the one that is bound on the host
      */
-    private record Listener(SocketAddress local, @Nullable OverlayPort overlay, @Nullable HostAcceptor host) {}
+    private record Listener(
+            SocketAddress local,
+            @Nullable OverlayPort overlay,
+            @Nullable HostAcceptor host) {}
 
     private record OverlayPort(ServerSocketChannel channel, Poller.Watch watch) {}
 
@@ -119,7 +122,10 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         for (int attempt = 1; ; attempt++) {
             host.bind(group.networks().routing().hostAddress(address), backlog);
             try {
-                return bindOverlay(new InetSocketAddress(address.getAddress(), hostAddress().getPort()), backlog);
+                return bindOverlay(
+                        new InetSocketAddress(
+                                address.getAddress(), hostAddress().getPort()),
+                        backlog);
             } catch (IOException e) {
                 AsynchronousServerSocketChannel bound = host;
                 try (bound) {
@@ -211,7 +217,11 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         for (var accepted = acceptor.poll(); accepted != null; accepted = acceptor.poll()) {
             var here = (InetSocketAddress) Objects.requireNonNull(accepted.getLocalAddress());
             var client = (InetSocketAddress) Objects.requireNonNull(accepted.getRemoteAddress());
-            if (routing.admitConnection(here, client.getAddress(), accepted, each -> each.shutdownInput().shutdownOutput())) {
+            if (routing.admitConnection(
+                    here,
+                    client.getAddress(),
+                    accepted,
+                    each -> each.shutdownInput().shutdownOutput())) {
                 return accepted;
             }
             accepted.close();
@@ -301,6 +311,8 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     @Override
     public String toString() {
         Listener current = listener;
-        return current == null || current.overlay() == null || current.host() != null ? host.toString() : "Asynchronous" + current.overlay().channel();
+        return current == null || current.overlay() == null || current.host() != null
+                ? host.toString()
+                : "Asynchronous" + current.overlay().channel();
     }
 }

@@ -67,8 +67,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
             // A client that lets the system choose its port must not fail because of the overlay.
             boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
-            if ((isAnyLocal && routing.hasHost())
-                    || routing.listenerSide(address) != Routing.Side.OVERLAY) {
+            if ((isAnyLocal && routing.hasHost()) || routing.listenerSide(address) != Routing.Side.OVERLAY) {
                 delegate.bind(address);
             } else {
                 boundOverlay = openOverlay(address);

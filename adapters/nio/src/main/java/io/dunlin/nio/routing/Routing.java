@@ -49,7 +49,11 @@ public final class Routing {
 
     /** Returns the rules under which every address that fails the predicate belongs to the host. */
     public static Routing withHost(
-            SocketHost sockets, SelectorProvider host, Predicate<InetAddress> overlay, boolean listensOnHost, HostFirewall firewall) {
+            SocketHost sockets,
+            SelectorProvider host,
+            Predicate<InetAddress> overlay,
+            boolean listensOnHost,
+            HostFirewall firewall) {
         return new Routing(sockets, host, overlay, listensOnHost, firewall);
     }
 

@@ -126,7 +126,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
                 leaveHost();
                 return this;
             }
-            boolean isNarrowed = side == Routing.Side.BOTH && !bound.getAddress().isAnyLocalAddress();
+            boolean isNarrowed =
+                    side == Routing.Side.BOTH && !bound.getAddress().isAnyLocalAddress();
             local = isNarrowed ? new InetSocketAddress(wanted.getAddress(), bound.getPort()) : bound;
             readiness.attachHost(onHost);
         }
@@ -280,7 +281,11 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         }
         var here = (InetSocketAddress) requireNonNull(accepted.getLocalAddress());
         var client = (InetSocketAddress) requireNonNull(accepted.getRemoteAddress());
-        if (!routing.admitConnection(here, client.getAddress(), accepted, each -> each.shutdownInput().shutdownOutput())) {
+        if (!routing.admitConnection(
+                here,
+                client.getAddress(),
+                accepted,
+                each -> each.shutdownInput().shutdownOutput())) {
             accepted.close();
             return null;
         }

@@ -101,7 +101,8 @@ final class AllocationCache {
         if (!updated.equals(roster)) {
             unsigned = state.nodes().stream()
                     .map(NodeEntry::name)
-                    .filter(name -> updated.find(name).filter(Roster.Entry::signs).isEmpty())
+                    .filter(name ->
+                            updated.find(name).filter(Roster.Entry::signs).isEmpty())
                     .collect(Collectors.toSet());
         }
         roster = updated;
@@ -146,8 +147,9 @@ final class AllocationCache {
                     .distinct()
                     .sorted()
                     .toList();
-            Optional<Grants> grants =
-                    hasGrants ? Optional.of(grants(state, node, endpoints, tasks, source.unsigned())) : Optional.empty();
+            Optional<Grants> grants = hasGrants
+                    ? Optional.of(grants(state, node, endpoints, tasks, source.unsigned()))
+                    : Optional.empty();
             entries.add(new Entry(node.name(), addresses(endpoints.stream()), services, grants));
         }));
         return entries;

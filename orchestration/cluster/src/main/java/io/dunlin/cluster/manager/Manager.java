@@ -438,9 +438,7 @@ public final class Manager implements ClusterStore, Closeable {
      * carries a random key instead of the real ones.
      */
     private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
-        return view.name().isEmpty()
-                ? List.of(AesGcmCipher.newKey(setup.host().random()))
-                : roots.gossipKeys(view);
+        return view.name().isEmpty() ? List.of(AesGcmCipher.newKey(setup.host().random())) : roots.gossipKeys(view);
     }
 
     @Override

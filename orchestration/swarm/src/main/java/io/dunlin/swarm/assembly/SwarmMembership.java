@@ -202,7 +202,8 @@ public final class SwarmMembership implements Closeable {
      */
     public void activate() throws IOException {
         var _ = membership.await(_ -> true, TIMEOUT);
-        active = new Active(SwarmGossip.of(membership, host), new ManagerContactMonitor(membership, host, settings.log()));
+        active = new Active(
+                SwarmGossip.of(membership, host), new ManagerContactMonitor(membership, host, settings.log()));
     }
 
     /** Returns the gossip configuration of an overlay node with the given data-path and advertised addresses. */

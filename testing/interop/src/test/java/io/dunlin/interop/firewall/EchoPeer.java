@@ -97,7 +97,9 @@ public final class EchoPeer {
 
     private static Object run(String[] words) throws Exception {
         if (words[0].equals("interfaces")) {
-            return NetworkInterface.networkInterfaces().map(NetworkInterface::getName).toList();
+            return NetworkInterface.networkInterfaces()
+                    .map(NetworkInterface::getName)
+                    .toList();
         }
         if (words[0].equals("await-close")) {
             try (Connection held = HELD.remove()) {

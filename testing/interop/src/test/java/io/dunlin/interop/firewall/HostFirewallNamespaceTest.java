@@ -56,7 +56,8 @@ class HostFirewallNamespaceTest {
         Child neighbor = first.java(EchoPeer.class).start();
         Child server = member(first, "name=server,private,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
         Child client = member(second, "name=client,private");
-        assertThat(each("listen", server, ANY, WILDCARD_PORTS)).allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
+        assertThat(each("listen", server, ANY, WILDCARD_PORTS))
+                .allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
 
@@ -72,7 +73,8 @@ class HostFirewallNamespaceTest {
             String port = local.substring(local.lastIndexOf(':') + 1);
             assertThat(ask(neighbor, "call SOCKET 127.0.0.1 " + port)).isEqualTo("served");
             assertThat(ask(client, "call SOCKET server " + port)).isEqualTo("served");
-            assertThat(ask(stranger, "call SOCKET " + first.address() + " " + port)).contains("Connection refused");
+            assertThat(ask(stranger, "call SOCKET " + first.address() + " " + port))
+                    .contains("Connection refused");
         }
 
         // The client's own host and outside destinations work, but the server's host does not, even on an open port.
@@ -92,7 +94,8 @@ class HostFirewallNamespaceTest {
 
         // A second JVM on the host has the same ports on the overlay, although loopback's are taken.
         Child twin = member(first, "name=twin,private");
-        assertThat(each("listen", twin, ANY, WILDCARD_PORTS)).allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
+        assertThat(each("listen", twin, ANY, WILDCARD_PORTS))
+                .allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
         assertServed(client, "twin", WILDCARD_PORTS);
         assertThat(warnings(twin)).hasSize(4).allMatch(line -> line.contains("localhost:700"));
     }
@@ -129,9 +132,13 @@ class HostFirewallNamespaceTest {
 
     @Test
     void theRulesOfASwarmAlsoGuardTheOpenPortsOfAPrivateJvm() {
-        second.overlayNode("run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
-        String init = second.overlayNode("swarm", "init", "--advertise-addr", second.address()).run();
-        second.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend").run();
+        second.overlayNode("run", "--name", "manager", "--state", "state")
+                .start()
+                .awaitLine("no node runs here yet");
+        String init = second.overlayNode("swarm", "init", "--advertise-addr", second.address())
+                .run();
+        second.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
+                .run();
         second.overlayNode("service", "create", "--network", "backend", "db").run();
         Child server = first.java(EchoPeer.class)
                 .agent("name=server,service=db,network=backend,private,host-port=7020,wait=90s,join=" + second.address()
@@ -195,7 +202,8 @@ class HostFirewallNamespaceTest {
 
     private Child member(Host host, String options) {
         Child jvm = host.java(EchoPeer.class)
-                .agent(options + ",network=backend,wait=90s,join=" + first.address() + ",key-file=" + host.write("key", KEY))
+                .agent(options + ",network=backend,wait=90s,join=" + first.address() + ",key-file="
+                        + host.write("key", KEY))
                 .start();
         jvm.awaitLine("ready");
         return jvm;

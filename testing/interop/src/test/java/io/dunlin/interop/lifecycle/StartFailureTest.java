@@ -89,10 +89,14 @@ class StartFailureTest {
         host.write("open.yaml", node + "gossip: {}\n");
         host.write("plain.yaml", node + "gossip: {keyFile: key}\nnetworks: [{name: plain}]\n");
 
-        Child open = host.java(Puppet.class).agentVerbatim("private,config=open.yaml").start();
+        Child open = host.java(Puppet.class)
+                .agentVerbatim("private,config=open.yaml")
+                .start();
         assertThat(open.awaitExit()).as(open.output()).isEqualTo(2);
         assertThat(open.output()).contains("set gossip.keyFile");
-        Child plain = host.java(Puppet.class).agentVerbatim("private,config=plain.yaml").start();
+        Child plain = host.java(Puppet.class)
+                .agentVerbatim("private,config=plain.yaml")
+                .start();
         assertThat(plain.awaitExit()).as(plain.output()).isEqualTo(1);
         assertThat(plain.output()).contains("is not encrypted, but the option private requires it");
     }

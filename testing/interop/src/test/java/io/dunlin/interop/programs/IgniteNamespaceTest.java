@@ -47,7 +47,9 @@ class IgniteNamespaceTest {
 
         Child one = member(first, "one").agent(network.options("one", first)).start();
         assertThat(one.awaitValue("member started at ")).doesNotContain(first.address());
-        String output = member(second, "one", MARKER).agent(network.options("two", second, first)).run();
+        String output = member(second, "one", MARKER)
+                .agent(network.options("two", second, first))
+                .run();
 
         assertThat(output).contains("stored 200 on 2 nodes");
         capture.assertOnlyEncrypted(200 * 100L * MARKER.length());

@@ -165,7 +165,10 @@ final class UnderlayCapture {
     }
 
     private static boolean isNodePort(int port) {
-        return port == GOSSIP_PORT || port == DATA_PATH_PORT || port == PATH_PROBE_PORT || (port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT);
+        return port == GOSSIP_PORT
+                || port == DATA_PATH_PORT
+                || port == PATH_PROBE_PORT
+                || (port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT);
     }
 
     private static ByteBuffer from(ByteBuffer buffer, int offset) {

@@ -38,7 +38,8 @@ public final class Member {
                 .setWriteSynchronizationMode(CacheWriteSynchronizationMode.FULL_SYNC)
                 .setAffinity(new RendezvousAffinityFunction(false, 8)));
         IntStream.range(0, RECORDS).forEach(key -> cache.put(key, arguments[1].repeat(REPETITIONS)));
-        System.out.println("stored " + cache.size() + " on " + ignite.cluster().nodes().size() + " nodes");
+        System.out.println(
+                "stored " + cache.size() + " on " + ignite.cluster().nodes().size() + " nodes");
         System.exit(0);
     }
 }
