@@ -87,7 +87,7 @@ class HostileGossipTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void itReadsNothingPassesAsNobodyStopsNoRotationAndLosesEverythingWhenRemoved(long seed) throws Exception {
+    void forgedGossipGainsNothing(long seed) throws Exception {
         SwarmNode manager = keep(SwarmNode.init(config("manager", 1)));
         manager.swarm().createNetwork(SwarmNetworkSpec.named("secret").encrypted());
         manager.swarm().createNetwork(SwarmNetworkSpec.named("plain"));
