@@ -52,9 +52,10 @@ class HostileWorkerTest {
 
     @Test
     void changingTacticsAffectNoOtherPair() throws GeneralSecurityException {
+        List<Tactic> tactics = List.of(Tactic.values());
         for (int seed = 0; seed < SEEDS; seed++) {
             try (var run = new Run(seed, 2 + seed % 4)) {
-                run.attack(() -> Tactic.values()[run.random.nextInt(Tactic.values().length)]);
+                run.attack(() -> tactics.get(run.random.nextInt(tactics.size())));
             }
         }
     }
