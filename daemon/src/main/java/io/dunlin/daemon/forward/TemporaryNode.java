@@ -5,6 +5,7 @@ import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -22,6 +23,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -115,7 +117,7 @@ public final class TemporaryNode implements ForwardingNode {
     }
 
     /**
-     * Joins a swarm as a temporary worker, and attaches an endpoint with the same name as the node.
+     * Joins a swarm as a temporary worker, and attaches an endpoint with the node's name and the labels of its token.
      *
      * @param network the network to attach to, or null if the swarm has only one that is attachable
      * @throws BadInput if the token is rejected, or the network cannot be used
@@ -126,7 +128,9 @@ public final class TemporaryNode implements ForwardingNode {
         TemporaryMember member = TemporaryMember.join(access, network, progress);
         var started = new TemporaryNode(member.node().node(), member);
         try {
-            started.attach(() -> member.node().network(member.network()));
+            started.attach(
+                    () -> member.node().network(member.network()),
+                    member.membership().scopeLabels());
             readiness.await(started.node);
             return started;
         } catch (IOException | RuntimeException | InterruptedException e) {
@@ -156,12 +160,13 @@ public final class TemporaryNode implements ForwardingNode {
             throw new BadInput("network " + known.name()
                     + " is encrypted with static keys: omit --join and run the command on one of its nodes");
         }
-        attach(() -> node.network(NetworkSpec.named(known.name())));
+        attach(() -> node.network(NetworkSpec.named(known.name())), Map.of());
     }
 
-    private synchronized void attach(Supplier<OverlayNetwork> network) throws IOException {
+    private synchronized void attach(Supplier<OverlayNetwork> network, Map<String, String> labels) throws IOException {
         try {
-            endpoint = network.get().attach(EndpointSpec.named(node.name()).sockets());
+            endpoint = network.get()
+                    .attach(EndpointSpec.named(node.name()).sockets(), EndpointOptions.DEFAULT.labels(labels));
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new BadInput(OneLine.of(e), e);
         }

@@ -308,6 +308,11 @@ public final class SwarmMembership implements Closeable {
         return view().scope().flatMap(scope -> scope.refusal(network).or(() -> scope.refusal(services, labels)));
     }
 
+    /** Returns the labels that this node's scoped token allows, or none if it has no such token. */
+    public Map<String, String> scopeLabels() {
+        return view().scope().<Map<String, String>>map(scope -> scope.labels()).orElse(Map.of());
+    }
+
     /** Asks a manager for the names of the networks in which this node may attach endpoints. */
     public List<String> attachableNetworks() throws IOException {
         return membership.attachableNetworks();
