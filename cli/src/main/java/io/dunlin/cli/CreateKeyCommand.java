@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -52,6 +54,8 @@ final class CreateKeyCommand implements Runnable {
         } catch (FileAlreadyExistsException _) {
             var _ = KeyFile.read(file);
             out.println("kept " + file + ", which already has a key");
+        } catch (NoSuchFileException e) {
+            throw new BadInput("cannot create key file " + file + ": its directory does not exist", e);
         } catch (IOException e) {
             throw new BadInput("cannot create key file " + file + ": " + OneLine.reason(e), e);
         }
@@ -69,11 +73,15 @@ final class CreateKeyCommand implements Runnable {
                             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
                         }
                         : new FileAttribute<?>[0];
-        try (var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes)) {
+        FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
+        try (channel) {
             while (line.hasRemaining()) {
                 channel.write(line);
             }
             channel.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(file); // An empty file would make the next attempt fail too.
+            throw e;
         }
     }
 }

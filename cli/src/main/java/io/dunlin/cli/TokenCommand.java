@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -102,6 +103,16 @@ final class TokenCommand extends CommandGroup {
             return new Output(
                     created,
                     List.of(Objects.requireNonNull(created.tokens().getFirst().token())));
+        }
+
+        @Override
+        int exitCode() {
+            if (commandLine().getOut().checkError()) {
+                printNotice("cannot write the token to standard output: run \"overlay-node token rm " + name
+                        + "\", and create it again");
+                return ExitCode.SOFTWARE;
+            }
+            return ExitCode.OK;
         }
     }
 

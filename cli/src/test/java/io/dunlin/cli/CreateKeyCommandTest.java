@@ -45,6 +45,6 @@ class CreateKeyCommandTest {
         assertThatThrownBy(() -> create(file)).isInstanceOf(BadInput.class).hasMessageContaining("invalid base64");
         assertThat(file).hasContent("not a key");
         assertThatThrownBy(() -> create(directory.resolve("missing/cluster.key")))
-                .hasMessageStartingWith("cannot create key file");
+                .hasMessageEndingWith("its directory does not exist");
     }
 }
