@@ -6,7 +6,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Decides which programs get a PID namespace. Without one, a process reaches the mounts and the environment of every
@@ -14,11 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * programs keep their view of the host's processes.
  */
 final class PidNamespaces {
-    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
-
     private PidNamespaces() {}
 
-    /** Returns whether the user's programs need a PID namespace, and this host allows one. Warns once if it does not. */
+    /** Returns whether the user's programs need a PID namespace, and this host allows one. Warns if it does not. */
     static boolean isUsedFor(Optional<HostUser> user) throws InterruptedIOException {
         if (user.isEmpty() || user.get().id().equals("0")) {
             return false;
@@ -32,14 +29,12 @@ final class PidNamespaces {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            if (!HAS_WARNED.getAndSet(true)) {
-                System.getLogger("io.dunlin.node.OverlayNode")
-                        .log(
-                                Level.WARNING,
-                                "program tasks of the same user can read each other's secrets, because this host allows no"
-                                        + " PID namespace (" + e.getMessage() + "): give each service its own --user,"
-                                        + " or add \"pid\" to RestrictNamespaces in the systemd unit");
-            }
+            System.getLogger("io.dunlin.node.OverlayNode")
+                    .log(
+                            Level.WARNING,
+                            "program tasks of the same user can read each other's secrets, because this host allows no"
+                                    + " PID namespace (" + e.getMessage() + "): give each service its own --user,"
+                                    + " or add \"pid\" to RestrictNamespaces in the systemd unit");
             return false;
         }
     }
