@@ -13,7 +13,7 @@ final class IdentityHash {
 
     /**
      * Returns the same address for the same identity, so that an endpoint stays reachable while its node restarts. The
-     * hash guards against accidents only: whoever can choose an identity has no need for a collision.
+     * hash guards against accidents only: a node that can choose an identity has no need for a collision.
      */
     static long macOf(EndpointSpec spec, EndpointOptions options) {
         List<String> identity = List.of(

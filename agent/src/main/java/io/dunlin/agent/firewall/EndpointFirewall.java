@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Any other program on an encrypted network may talk to a member's host, but that is reported as a problem.
  * </ol>
  *
- * <p>Each kind of incident is reported once, because strangers can cause any number of them.
+ * <p>Each kind of incident is reported once, because any client can cause any number of them.
  */
 public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     private enum Incident {

@@ -54,7 +54,7 @@ final class RotationSchedule {
         return ring.keys().size() - retained.size() <= 1;
     }
 
-    /** Returns whether a new key has been wanted for so long that this node should generate it, whoever leads. */
+    /** Returns whether a new key has been wanted for so long that this node should generate it, even as a follower. */
     boolean isLeaderOverdue(boolean isKeyWanted, long nowNanos) {
         if (!isKeyWanted) {
             takeoverNanos = null;
