@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public record Admission(
         String name, List<String> services, Map<String, String> labels, Authority authority, boolean isSigned) {
-    /** Who vouches for an identity. */
+    /** The party that vouches for an identity. */
     public enum Authority {
         /** The managers have granted all of it. */
         MANAGERS,

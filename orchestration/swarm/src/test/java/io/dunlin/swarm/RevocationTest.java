@@ -61,6 +61,7 @@ class RevocationTest {
 
     private record Worker(Membership membership, OverlayNode node) {}
 
+    /** The pause of the nodes' own threads. The test ends the one-minute pause itself, and never sleeps. */
     private void sleep(Duration time) throws InterruptedException {
         if (time.equals(MINUTE)) {
             minute.await();

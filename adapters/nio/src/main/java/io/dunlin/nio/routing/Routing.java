@@ -126,8 +126,8 @@ public final class Routing {
     }
 
     /**
-     * Handles the host's refusal of a wildcard listener's port. A listener that wanted only loopback continues on the
-     * overlay alone, so that several programs on a host can have the same port.
+     * Handles the host's refusal of a wildcard listener's port. A listener that wanted only loopback then listens only on
+     * the overlay, so that several programs on a host can have the same port.
      *
      * @throws BindException if the listener needs the host's port
      */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the holder of a {@linkplain TokenEntry scoped token} may use. Whatever is not listed is refused, so an empty list
+ * What the holder of a {@linkplain TokenEntry scoped token} may use. Only the listed items are allowed, so an empty list
  * allows nothing. Networks are listed by name, which lets a token outlast a stack that is removed and deployed again.
  *
  * @param networks the names of the networks in which the holder may attach endpoints, sorted
