@@ -2,6 +2,7 @@ package io.dunlin.runners.programs;
 
 import io.dunlin.runners.output.OutputFile;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import java.util.Optional;
  *       a new UTS namespace.
  *   <li>{@link #SUPERVISE} keeps running as the parent process and records the exit code. If the task gets a
  *       {@linkplain PidNamespaces PID namespace}, {@link #SUPERVISE_AS_INIT} does this.
- *   <li>{@code prlimit} sets the resource limits, and {@code setpriv} switches to the task's user.
+ *   <li>{@code env} resets the signals, {@code prlimit} sets the limits, and {@code setpriv} switches to the task's user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. The script sets the task's environment variables
  *       and executes the program.
  * </ol>
@@ -253,6 +254,7 @@ record ProgramLauncher(
         }
         commandLine.addAll(shell(
                 hasPidNamespace ? SUPERVISE_AS_INIT : SUPERVISE, files.status().toString()));
+        commandLine.addAll(resetSignals());
         commandLine.addAll(asUser(command, directory));
         return commandLine;
     }
@@ -267,6 +269,22 @@ record ProgramLauncher(
         commandLine.addAll(List.of(HostCommand.require("sh"), "-s", "--"));
         commandLine.addAll(command);
         return commandLine;
+    }
+
+    /**
+     * Returns the prefix that restores the default action of all signals. A node that was started by {@code nohup} or in
+     * the background of a script ignores HUP or INT. Its tasks would inherit that, and never see such a stop signal.
+     */
+    private static List<String> resetSignals() throws InterruptedIOException {
+        try {
+            List<String> prefix = List.of(HostCommand.require("env"), "--default-signal");
+            HostCommand.run(prefix.toArray(String[]::new));
+            return prefix;
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException _) {
+            return List.of(); // BusyBox, and coreutils before 8.31, lack the option.
+        }
     }
 
     private static List<String> shell(String script, String... arguments) throws IOException {

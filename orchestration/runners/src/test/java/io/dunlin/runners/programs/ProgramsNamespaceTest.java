@@ -382,10 +382,9 @@ class ProgramsNamespaceTest {
         assertThat(log()).isEqualTo("end\n");
     }
 
-    /** INT and HUP are left out, because a shell cannot trap them if the build was started in the background or by nohup. */
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"TERM", "QUIT", "USR1"})
+    @ValueSource(strings = {"TERM", "INT", "HUP", "QUIT", "USR1"})
     void aProgramInAPidNamespaceGetsItsStopSignalAndReportsItsExitCode(String signal) throws Exception {
         String script = "trap 'echo stopping; exit 9' " + signal + "; echo ready; sleep 600 & wait";
         RunningTask task = programs.start(order(shell(script).user("nobody").stop(signal, TIMEOUT)));
