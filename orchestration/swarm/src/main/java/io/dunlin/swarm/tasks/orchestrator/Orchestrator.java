@@ -152,7 +152,7 @@ public final class Orchestrator implements AutoCloseable {
         this.rounds = new LeaderRounds(member, host);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors, rounds::wake);
         this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
-        this.reaper = new TemporaryNodeReaper(host, log);
+        this.reaper = new TemporaryNodeReaper(host, gossipMembers, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(RestartingLoop.of(this::run));

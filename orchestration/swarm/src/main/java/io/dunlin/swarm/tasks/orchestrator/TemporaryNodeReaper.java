@@ -5,37 +5,56 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TokenEntry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Runs on the leader. It removes the temporary nodes that have vanished without leaving, revokes the scoped
- * tokens that have expired, and rotates the keys that departed nodes know. A new leader starts its timers again, so nothing about them is replicated. Not thread-safe.
+ * Runs on the leader. It removes the temporary nodes that have vanished without leaving, revokes the scoped tokens that
+ * have expired, and rotates the keys that departed nodes know. A new leader starts its timers again, so nothing about
+ * them is replicated. Not thread-safe.
  */
 final class TemporaryNodeReaper {
     /** How long a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
     static final Duration GRACE = Duration.ofSeconds(15);
 
+    /** How long the rotation after a departure waits for nodes that reach no manager. */
+    static final Duration MAX_POSTPONEMENT = Duration.ofHours(12);
+
+    private static final Duration PROBE_INTERVAL = Duration.ofMinutes(1);
+
     private final Host host;
+    private final Supplier<Set<String>> gossipMembers;
     private final Consumer<String> log;
 
     /** When each lost temporary node was first seen lost, in nanoseconds, by node ID. */
     private final Map<String, Long> lostSince = new HashMap<>();
 
-    TemporaryNodeReaper(Host host, Consumer<String> log) {
+    /** When a probe last postponed the rotation that is due, in nanoseconds. */
+    private OptionalLong postponedAt = OptionalLong.empty();
+
+    /** @param gossipMembers supplies the names of the nodes that gossip reports up */
+    TemporaryNodeReaper(Host host, Supplier<Set<String>> gossipMembers, Consumer<String> log) {
         this.host = host;
+        this.gossipMembers = gossipMembers;
         this.log = log;
     }
 
     /** Forgets the timers, because this node is not the leader. */
     void reset() {
         lostSince.clear();
+        postponedAt = OptionalLong.empty();
     }
 
     /**
@@ -67,8 +86,40 @@ final class TemporaryNodeReaper {
                         + ") and its nodes, because it has expired");
             }
         }
-        if (leader.read(state -> state.temporaryNodes().isRotationDue(host.clock()))) {
+        if (!isRotationDue(leader, Duration.ZERO)) {
+            postponedAt = OptionalLong.empty();
+        } else if (isRotationDue(leader, MAX_POSTPONEMENT) || canAllNodesFollow(leader, now)) {
             var _ = leader.change(new Command.RetireKeys()); // A rejected command is repeated in the next round.
         }
+    }
+
+    private boolean isRotationDue(ClusterStore leader, Duration since) throws IOException {
+        return leader.read(
+                state -> state.temporaryNodes().isRotationDue(InstantSource.offset(host.clock(), since.negated())));
+    }
+
+    /**
+     * Returns whether every host that gossip reports up is in contact with a manager. Any other would lose gossip and
+     * then its tasks, which is too high a price for a rotation that revokes nothing: the departed node's token still works.
+     */
+    private boolean canAllNodesFollow(ClusterStore leader, long now) throws IOException {
+        if (postponedAt.isPresent() && now - postponedAt.getAsLong() < PROBE_INTERVAL.toNanos()) {
+            return false;
+        }
+        Set<String> up = gossipMembers.get();
+        Map<String, String> namesById = leader.read(state -> state.nodes().stream()
+                .filter(node -> node.role() == Role.WORKER && up.contains(node.name()))
+                .filter(node -> !state.temporaryNodes().contains(node.id()))
+                .collect(Collectors.toMap(NodeEntry::id, NodeEntry::name, (first, _) -> first, HashMap::new)));
+        namesById.keySet().removeAll(leader.probe(Set.copyOf(namesById.keySet())));
+        if (namesById.isEmpty()) {
+            return true;
+        }
+        if (postponedAt.isEmpty()) {
+            log.accept("postponing the key rotation after the departure of a temporary node, because no manager is in"
+                    + " contact with " + String.join(", ", new TreeSet<>(namesById.values())));
+        }
+        postponedAt = OptionalLong.of(now);
+        return false;
     }
 }

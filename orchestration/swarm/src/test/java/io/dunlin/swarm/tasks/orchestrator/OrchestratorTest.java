@@ -34,6 +34,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the orchestrator round by round on virtual time. The test simulates gossip and the agents of three nodes. */
 class OrchestratorTest {
@@ -343,6 +345,31 @@ class OrchestratorTest {
         assertThat(swarm.<Integer>read(ClusterState::removals)).isZero();
 
         swarm.time.advance(TemporaryNodes.ROTATION_DELAY);
+        converge();
+        assertThat(swarm.<Integer>read(ClusterState::removals)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRotationAfterADepartureWaitsForAWorkerThatReachesNoManager(boolean returns) {
+        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
+        swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
+        swarm.commit(swarm.leader, new Command.RemoveTemporaryNode("t"));
+        c.cutOff(true);
+        agents.remove(c);
+        swarm.time.advance(TemporaryNodes.ROTATION_DELAY);
+        converge();
+        swarm.time.advance(Duration.ofHours(1));
+        converge();
+        assertThat(swarm.<Integer>read(ClusterState::removals)).isZero();
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("postponing"))
+                .singleElement()
+                .asString()
+                .endsWith("in contact with c");
+
+        c.cutOff(!returns);
+        swarm.time.advance(returns ? Duration.ofMinutes(1) : TemporaryNodeReaper.MAX_POSTPONEMENT);
         converge();
         assertThat(swarm.<Integer>read(ClusterState::removals)).isOne();
     }
