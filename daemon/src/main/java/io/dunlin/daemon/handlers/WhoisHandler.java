@@ -35,7 +35,8 @@ record WhoisHandler(OverlayNode node) {
                     address,
                     address + " is outside "
                             + (name == null ? "the networks of node " + node.name() : "network " + name)
-                            + ": it may be a client of a published port");
+                            + ": it may be a client of a published port, or an endpoint of another network, which only"
+                            + " a node that is attached to that network knows");
         }
         OverlayNetwork network = containing.getFirst();
         return network.caller(address.toInetAddress())
