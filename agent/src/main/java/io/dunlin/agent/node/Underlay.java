@@ -44,7 +44,7 @@ final class Underlay {
     /** Returns the source address of the default route, or else that of the best interface, or else loopback. */
     static InetAddress automatic() throws SocketException {
         for (String outside : BEYOND_DEFAULT_ROUTE) {
-            Optional<InetAddress> source = sourceFor(InetAddress.ofLiteral(outside));
+            Optional<InetAddress> source = sourceFor(IpAddress.parse(outside).toInetAddress());
             if (source.isPresent()) {
                 return source.get();
             }

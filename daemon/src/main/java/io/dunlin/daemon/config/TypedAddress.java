@@ -1,7 +1,6 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.gossip.transport.HostPort;
-import java.net.Inet6Address;
 
 /**
  * Parses {@code HOST[:PORT]} from user input. This is stricter than {@link HostPort#parse}, which must also accept
@@ -52,11 +51,6 @@ public final class TypedAddress {
     }
 
     private static boolean isIpv6(String text) {
-        try {
-            var _ = Inet6Address.ofLiteral(text);
-            return true;
-        } catch (IllegalArgumentException _) {
-            return false;
-        }
+        return text.contains(":") && !new HostPort(text, 0).address().isUnresolved();
     }
 }

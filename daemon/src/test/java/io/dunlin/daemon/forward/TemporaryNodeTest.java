@@ -22,7 +22,6 @@ import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -161,7 +160,7 @@ class TemporaryNodeTest {
         Future<?> visit;
         Socket held;
         // The attempt lasts until the second seed closes its connection.
-        try (var slowSeed = new ServerSocket(0, 1, InetAddress.ofLiteral(RELEASED_ADDRESS))) {
+        try (var slowSeed = new ServerSocket(0, 1, IpAddress.parse(RELEASED_ADDRESS).toInetAddress())) {
             visit = visit(CLUSTER_ADDRESS, RELEASED_ADDRESS + ":" + slowSeed.getLocalPort());
             held = slowSeed.accept();
         }
@@ -215,7 +214,7 @@ class TemporaryNodeTest {
     void needsTheClustersPortIfNoNodeCanReachAFreePort() throws Exception {
         GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
         try (Gossip _ = startReleasedMember()) {
-            try (var _ = new DatagramSocket(DATA_PATH_PORT, InetAddress.ofLiteral(LOCAL_ADDRESS))) {
+            try (var _ = new DatagramSocket(DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {
                 assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, READINESS, lines::add))
                         .isInstanceOf(BadInput.class)
                         .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
