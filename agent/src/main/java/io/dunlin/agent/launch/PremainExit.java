@@ -51,7 +51,7 @@ final class PremainExit extends Thread {
             new JvmAccess(instrumentation).enableNativeAccess();
             Linker linker = Linker.nativeLinker();
             MethodHandle exit = linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("_exit"), FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
+                    linker.defaultLookup().find("_exit").orElseThrow(), FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
             Patch halt = Patch.before("java.lang.Shutdown.halt(I)V");
             Patcher.apply(instrumentation, new JavaBase(instrumentation), "DunlinExitHooks", List.of(halt))
                     .connect(Map.of(halt, values -> call(exit, (int) values[0])));

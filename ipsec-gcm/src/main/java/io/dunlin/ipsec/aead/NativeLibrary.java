@@ -6,6 +6,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ final class NativeLibrary {
      * The linker option that skips the JVM's thread state transition around a native call. Use it only for non-blocking
      * functions that take at most a microsecond.
      */
-    private static final Linker.Option CRITICAL = Linker.Option.critical(false);
+    private static final Linker.Option CRITICAL = critical();
 
     private final SymbolLookup symbols;
 
@@ -38,8 +39,26 @@ final class NativeLibrary {
         }
     }
 
+    /** Java 21 has this option under another name. Neither form lets a function access the Java heap. */
+    private static Linker.Option critical() {
+        try {
+            return (Linker.Option)
+                    (Runtime.version().feature() == 21
+                            ? Linker.Option.class.getMethod("isTrivial").invoke(null)
+                            : Linker.Option.class
+                                    .getMethod("critical", boolean.class)
+                                    .invoke(null, false));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Java " + Runtime.version() + " has no critical downcalls", e);
+        }
+    }
+
+    private MemorySegment find(String name) {
+        return symbols.find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name));
+    }
+
     MethodHandle link(String name, FunctionDescriptor type) {
-        return LINKER.downcallHandle(symbols.findOrThrow(name), type);
+        return LINKER.downcallHandle(find(name), type);
     }
 
     /**
@@ -47,7 +66,7 @@ final class NativeLibrary {
      * functions that are called for every packet.
      */
     MethodHandle linkCritical(String name, FunctionDescriptor type) {
-        return LINKER.downcallHandle(symbols.findOrThrow(name), type, CRITICAL);
+        return LINKER.downcallHandle(find(name), type, CRITICAL);
     }
 
     /**

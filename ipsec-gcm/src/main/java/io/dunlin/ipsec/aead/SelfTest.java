@@ -1,7 +1,5 @@
 package io.dunlin.ipsec.aead;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
@@ -69,7 +67,7 @@ final class SelfTest {
         Memory parameters = Memory.allocate(Aead.AAD + AAD.length);
         parameters.put(Aead.NONCE, NONCE);
         parameters.put(Aead.AAD, AAD);
-        try (Aead aead = engine.withKey(arena.allocateFrom(JAVA_BYTE, key))) {
+        try (Aead aead = engine.withKey(Memory.copyOf(arena, key).segment())) {
             aead.seal(memory, 0, PLAINTEXT.length, 0, parameters, AAD.length);
             boolean isSealed = Arrays.equals(memory.toArray(), expected);
             boolean isOpened = aead.open(memory, 0, PLAINTEXT.length, parameters, AAD.length)
@@ -87,7 +85,7 @@ final class SelfTest {
         Memory memory = Memory.allocate(TEXT_LENGTH + Aead.TAG_LENGTH);
         Memory parameters = Memory.allocate(Aead.AAD);
         long best = Long.MAX_VALUE;
-        try (Aead aead = engine.withKey(arena.allocateFrom(JAVA_BYTE, KEY_128))) {
+        try (Aead aead = engine.withKey(Memory.copyOf(arena, KEY_128).segment())) {
             for (int run = 0; run < RUNS; run++) {
                 parameters.i64(Aead.NONCE, run);
                 long before = nanoTime.getAsLong();

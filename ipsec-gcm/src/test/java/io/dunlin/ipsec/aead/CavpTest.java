@@ -1,6 +1,5 @@
 package io.dunlin.ipsec.aead;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,7 +64,7 @@ class CavpTest {
         byte[] aad = bytes(vector, "AAD");
         int length = sealed.length - Aead.TAG_LENGTH;
         try (var arena = Arena.ofConfined();
-                Aead aead = each.engine.withKey(arena.allocateFrom(JAVA_BYTE, bytes(vector, "Key")))) {
+                Aead aead = each.engine.withKey(Memory.copyOf(arena, bytes(vector, "Key")).segment())) {
             Memory memory = Memory.of(arena.allocate(sealed.length));
             Memory beside = Memory.of(arena.allocate(Aead.AAD + aad.length));
             beside.put(Aead.NONCE, bytes(vector, "IV"), 0, Aead.NONCE_LENGTH);

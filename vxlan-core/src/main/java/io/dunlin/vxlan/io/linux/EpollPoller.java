@@ -1,7 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
@@ -67,7 +66,7 @@ public final class EpollPoller implements Poller {
     // The arena is shared, because the poller is created on one thread and used on the worker thread.
     private final Arena arena = Arena.ofShared();
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
-    private final MemorySegment one = arena.allocateFrom(JAVA_LONG, 1);
+    private final MemorySegment one = CValues.ofLong(arena, 1);
     private final int wakeUp;
     private int epoll;
 

@@ -25,7 +25,7 @@ final class FileCalls {
 
     static int open(CallState state, String path, int flags) {
         try (var arena = Arena.ofConfined()) {
-            return OPEN.call(state, arena.allocateFrom(path).address(), flags, 0);
+            return OPEN.call(state, CValues.ofString(arena, path).address(), flags, 0);
         }
     }
 

@@ -8,6 +8,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.util.NoSuchElementException;
 
 /**
  * A linked C library function. This is the only class in the module that calls restricted methods. The {@code ...Calls}
@@ -38,10 +39,14 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     @SuppressWarnings("restricted")
     static LibcFunction named(String name) {
         var linker = Linker.nativeLinker();
-        MemorySegment function = SYMBOLS.findOrThrow(name);
+        MemorySegment function = find(name);
         return new LibcFunction(
                 linker.downcallHandle(function, SIGNATURE, VARIADIC),
                 linker.downcallHandle(function, SIGNATURE, VARIADIC, ERRNO));
+    }
+
+    private static MemorySegment find(String name) {
+        return SYMBOLS.find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name));
     }
 
     /** Calls the function and returns its result, or the negated errno if the result is -1. */
@@ -95,7 +100,7 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
         @SuppressWarnings("restricted")
         private static final MethodHandle SYSCALL = Linker.nativeLinker()
                 .downcallHandle(
-                        SYMBOLS.findOrThrow("syscall"),
+                        find("syscall"),
                         SIGNATURE.appendArgumentLayouts(JAVA_LONG),
                         Linker.Option.firstVariadicArg(1),
                         ERRNO);

@@ -81,7 +81,7 @@ final class SocketCalls {
     /** Fills {@code pair} with two sockets that are connected to each other. */
     static int socketpair(CallState state, int family, int type, int[] pair) {
         try (var arena = Arena.ofConfined()) {
-            var sockets = arena.allocate(JAVA_INT, 2);
+            var sockets = arena.allocate(2 * Integer.BYTES, Integer.BYTES);
             int result = SOCKETPAIR.call(state, family, type, 0, sockets.address(), 0);
             MemorySegment.copy(sockets, JAVA_INT, 0, pair, 0, 2);
             return result;
@@ -100,7 +100,7 @@ final class SocketCalls {
     static int getsockopt(CallState state, int socket, int level, int option) {
         try (var arena = Arena.ofConfined()) {
             var value = arena.allocate(JAVA_INT);
-            var length = arena.allocateFrom(JAVA_INT, (int) JAVA_INT.byteSize());
+            var length = CValues.ofInt(arena, (int) JAVA_INT.byteSize());
             int result = GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
             return result < 0 ? result : value.get(JAVA_INT, 0);
         }
@@ -109,14 +109,14 @@ final class SocketCalls {
     /** Stores the socket's local address in {@code address}. */
     static int getsockname(CallState state, int socket, MemorySegment address) {
         try (var arena = Arena.ofConfined()) {
-            var length = arena.allocateFrom(JAVA_INT, (int) address.byteSize());
+            var length = CValues.ofInt(arena, (int) address.byteSize());
             return GETSOCKNAME.call(state, socket, address.address(), length.address());
         }
     }
 
     static int setsockopt(CallState state, int socket, int level, int option, int value) {
         try (var arena = Arena.ofConfined()) {
-            var memory = arena.allocateFrom(JAVA_INT, value);
+            var memory = CValues.ofInt(arena, value);
             return SETSOCKOPT.call(state, socket, level, option, memory.address(), JAVA_INT.byteSize());
         }
     }
@@ -129,7 +129,7 @@ final class SocketCalls {
     /** Sets the timeout in seconds after which {@link #recv} fails with EAGAIN. */
     static int setReceiveTimeout(CallState state, int socket, int seconds) {
         try (var arena = Arena.ofConfined()) {
-            var time = arena.allocate(JAVA_LONG, 2); // struct timeval: seconds, then microseconds
+            var time = arena.allocate(2 * Long.BYTES, Long.BYTES); // struct timeval: seconds, then microseconds
             time.set(JAVA_LONG, 0, seconds);
             return SETSOCKOPT.call(state, socket, SOL_SOCKET, SO_RCVTIMEO, time.address(), time.byteSize());
         }

@@ -174,13 +174,13 @@ public final class TunDevice implements PacketDevice {
         try (var arena = Arena.ofConfined()) {
             boolean headers = requested != Offloads.NONE && hasVnetHeaders(state, descriptor);
             var request = arena.allocate(IFREQ_SIZE, 8);
-            request.setString(0, createAs);
+            request.copyFrom(CValues.ofString(arena, createAs));
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
             Offloads enabled = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
             boolean supportsBigTcp =
                     enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
-            return new TunDevice(descriptor, request.getString(0), name, namespace, headers, enabled, supportsBigTcp);
+            return new TunDevice(descriptor, CValues.string(request), name, namespace, headers, enabled, supportsBigTcp);
         } catch (Throwable t) {
             FileCalls.close(descriptor);
             throw t;
@@ -251,7 +251,7 @@ public final class TunDevice implements PacketDevice {
             var request = arena.allocate(IFREQ_SIZE, 8);
             LinuxException.check(
                     FileCalls.ioctl(new CallState(), descriptor, TUNGETIFF, request), "TUNGETIFF", this.toString());
-            return request.getString(0);
+            return CValues.string(request);
         }
     }
 

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
@@ -73,7 +74,7 @@ public final class UnixDatagram {
             // An abstract name is delimited by the address length, so a terminating NUL would become part of it.
             int length = PATH + path.length + (path[0] == 0 ? 0 : 1);
             check(SocketCalls.connect(state, socket, name, length), "connect", address);
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, message);
+            Memory bytes = Memory.copyOf(arena, message);
             check(SocketCalls.send(state, socket, bytes.address(), message.length, flags), "send", address);
         } finally {
             FileCalls.close(socket);
