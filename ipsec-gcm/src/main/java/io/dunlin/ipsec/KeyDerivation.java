@@ -2,10 +2,8 @@ package io.dunlin.ipsec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.ipsec.secret.Hkdf;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import javax.crypto.KDF;
-import javax.crypto.spec.HKDFParameterSpec;
 
 /**
  * Derives security association keys from a cluster-wide key, using HKDF with SHA-256 (RFC 5869). Each pair of nodes has
@@ -74,12 +72,7 @@ public final class KeyDerivation {
     }
 
     private static byte[] expand(byte[] ringKey, byte[] info, int length) {
-        try {
-            return KDF.getInstance("HKDF-SHA256")
-                    .deriveData(HKDFParameterSpec.ofExtract().addIKM(ringKey).thenExpand(info, length));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not provide HKDF", e);
-        }
+        return Hkdf.derive(new byte[0], info, length, ringKey);
     }
 
     private static void checkRingKey(byte[] ringKey) {

@@ -1,5 +1,8 @@
 package io.dunlin.ipsec.exchange;
 
+import static io.dunlin.ipsec.exchange.MlKem.CIPHERTEXT_LENGTH;
+import static io.dunlin.ipsec.exchange.MlKem.ENCAPSULATION_KEY_LENGTH;
+
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
@@ -17,7 +20,6 @@ import java.util.HexFormat;
 import javax.crypto.DecapsulateException;
 import javax.crypto.KEM;
 import javax.crypto.KeyAgreement;
-import javax.security.auth.DestroyFailedException;
 
 /**
  * An ephemeral key exchange that combines ML-KEM-768 (FIPS 203) with X25519 (RFC 7748). Its secret stays confidential
@@ -33,37 +35,40 @@ import javax.security.auth.DestroyFailedException;
  */
 public final class HybridKem {
     static final int X25519_LENGTH = 32;
-    private static final int ENCAPSULATION_KEY_LENGTH = 1184;
-    private static final int CIPHERTEXT_LENGTH = 1088;
 
     public static final int INITIATOR_SHARE_LENGTH = ENCAPSULATION_KEY_LENGTH + X25519_LENGTH;
     public static final int RESPONDER_SHARE_LENGTH = CIPHERTEXT_LENGTH + X25519_LENGTH;
 
-    private static final String ML_KEM = "ML-KEM";
     private static final String X25519 = "X25519";
 
-    // The JDK imports a public key as a SubjectPublicKeyInfo, which is one of these DER headers and the raw key.
-    private static final String ML_KEM_HEADER = "308204b2300b0609608648016503040402038204a100";
+    // The JDK imports a public key as a SubjectPublicKeyInfo, which is this DER header and the raw key.
     private static final String X25519_HEADER = "302a300506032b656e032100";
 
+    private final MlKem mlKem;
     private final SecureRandom random;
 
+    /** Throws an {@link IllegalStateException} if neither the JDK nor Bouncy Castle provides ML-KEM. */
     public HybridKem(SecureRandom random) {
+        this(MlKem.available(), random);
+    }
+
+    HybridKem(MlKem mlKem, SecureRandom random) {
+        this.mlKem = mlKem;
         this.random = random;
     }
 
     /** The initiator's private keys for one exchange. */
     public static final class Initiator implements AutoCloseable {
-        private final KeyPair mlKem;
+        private final MlKem.Keys mlKem;
         private final KeyPair x25519;
 
-        private Initiator(KeyPair mlKem, KeyPair x25519) {
+        private Initiator(MlKem.Keys mlKem, KeyPair x25519) {
             this.mlKem = mlKem;
             this.x25519 = x25519;
         }
 
         public byte[] share() {
-            return concat(raw(mlKem.getPublic(), ENCAPSULATION_KEY_LENGTH), raw(x25519.getPublic(), X25519_LENGTH));
+            return concat(mlKem.encapsulationKey(), raw(x25519.getPublic(), X25519_LENGTH));
         }
 
         /**
@@ -75,10 +80,7 @@ public final class HybridKem {
             checkLength(responderShare, RESPONDER_SHARE_LENGTH);
             try {
                 byte[] classical = agree(x25519.getPrivate(), responderShare);
-                byte[] postQuantum = KEM.getInstance(ML_KEM)
-                        .newDecapsulator(mlKem.getPrivate())
-                        .decapsulate(Arrays.copyOf(responderShare, CIPHERTEXT_LENGTH))
-                        .getEncoded();
+                byte[] postQuantum = mlKem.decapsulate(Arrays.copyOf(responderShare, CIPHERTEXT_LENGTH));
                 return combine(postQuantum, classical);
             } catch (InvalidKeyException | InvalidKeySpecException | DecapsulateException e) {
                 throw new InvalidKeyException("invalid key share", e);
@@ -90,11 +92,7 @@ public final class HybridKem {
         /** Wipes the ML-KEM private key. The JDK cannot wipe an X25519 key, which is left to the garbage collector. */
         @Override
         public void close() {
-            try {
-                mlKem.getPrivate().destroy();
-            } catch (DestroyFailedException e) {
-                // Another provider's key may not support this. It is then left to the garbage collector as well.
-            }
+            mlKem.wipe();
         }
     }
 
@@ -109,8 +107,7 @@ public final class HybridKem {
     /** Generates the initiator's keys. */
     public Initiator initiate() {
         try {
-            return new Initiator(
-                    generate(ML_KEM, NamedParameterSpec.ML_KEM_768), generate(X25519, NamedParameterSpec.X25519));
+            return new Initiator(mlKem.generate(random), generateX25519());
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
@@ -124,14 +121,13 @@ public final class HybridKem {
     public Response respond(byte[] initiatorShare) throws InvalidKeyException {
         checkLength(initiatorShare, INITIATOR_SHARE_LENGTH);
         try {
-            PublicKey key = publicKey(ML_KEM, ML_KEM_HEADER, Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH));
-            KEM.Encapsulator encapsulator = KEM.getInstance(ML_KEM).newEncapsulator(key, random);
-            KeyPair own = generate(X25519, NamedParameterSpec.X25519);
+            KeyPair own = generateX25519();
             byte[] classical = agree(own.getPrivate(), initiatorShare);
-            KEM.Encapsulated encapsulated = encapsulator.encapsulate();
+            MlKem.Encapsulated encapsulated =
+                    mlKem.encapsulate(Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH), random);
             return new Response(
-                    concat(encapsulated.encapsulation(), raw(own.getPublic(), X25519_LENGTH)),
-                    combine(encapsulated.key().getEncoded(), classical));
+                    concat(encapsulated.ciphertext(), raw(own.getPublic(), X25519_LENGTH)),
+                    combine(encapsulated.secret(), classical));
         } catch (InvalidKeyException | InvalidKeySpecException e) {
             throw new InvalidKeyException("invalid key share", e);
         } catch (GeneralSecurityException e) {
@@ -142,15 +138,15 @@ public final class HybridKem {
     /** Generates the key pair with which a node authenticates its messages. */
     public MessageKeys messageKeys() {
         try {
-            return new MessageKeys(generate(X25519, NamedParameterSpec.X25519));
+            return new MessageKeys(generateX25519());
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
     }
 
-    private KeyPair generate(String algorithm, NamedParameterSpec parameters) throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-        generator.initialize(parameters, random);
+    private KeyPair generateX25519() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(X25519);
+        generator.initialize(NamedParameterSpec.X25519, random);
         return generator.generateKeyPair();
     }
 
@@ -162,7 +158,7 @@ public final class HybridKem {
         return agreement.generateSecret();
     }
 
-    private static PublicKey publicKey(String algorithm, String header, byte[] raw) throws GeneralSecurityException {
+    static PublicKey publicKey(String algorithm, String header, byte[] raw) throws GeneralSecurityException {
         return KeyFactory.getInstance(algorithm)
                 .generatePublic(new X509EncodedKeySpec(concat(HexFormat.of().parseHex(header), raw)));
     }

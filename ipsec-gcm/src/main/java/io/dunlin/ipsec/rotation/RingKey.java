@@ -2,13 +2,11 @@ package io.dunlin.ipsec.rotation;
 
 import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.SaKey;
+import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
-import javax.crypto.KDF;
-import javax.crypto.spec.HKDFParameterSpec;
 
 /**
  * A cluster key in the {@link KeyRing}. It is never used to encrypt packets directly, but to derive the key for each
@@ -113,14 +111,7 @@ public final class RingKey implements AutoCloseable {
 
     private RingKey pairKey(byte[] secret, byte[] bytes, byte[] transcript, int length) {
         try {
-            var parameters = HKDFParameterSpec.ofExtract()
-                    .addSalt(PAIR_CONTEXT)
-                    .addIKM(secret)
-                    .addIKM(bytes)
-                    .thenExpand(transcript, length);
-            return new RingKey(id, KDF.getInstance("HKDF-SHA256").deriveData(parameters));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not provide HKDF", e);
+            return new RingKey(id, Hkdf.derive(PAIR_CONTEXT, transcript, length, secret, bytes));
         } finally {
             Arrays.fill(bytes, (byte) 0);
             Arrays.fill(secret, (byte) 0);

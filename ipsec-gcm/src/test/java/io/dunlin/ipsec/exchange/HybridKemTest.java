@@ -2,11 +2,17 @@ package io.dunlin.ipsec.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.bouncycastle.util.Arrays.concatenate;
+import static org.junit.jupiter.api.condition.JRE.JAVA_23;
+import static org.junit.jupiter.api.condition.JRE.JAVA_25;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.security.InvalidKeyException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import org.bouncycastle.crypto.SecretWithEncapsulation;
 import org.bouncycastle.crypto.kems.MLKEMGenerator;
 import org.bouncycastle.crypto.params.MLKEMParameters;
@@ -14,6 +20,7 @@ import org.bouncycastle.crypto.params.MLKEMPublicKeyParameters;
 import org.bouncycastle.crypto.params.X25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.X25519PublicKeyParameters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 class HybridKemTest {
     private final SecureRandom random = new SecureRandom();
@@ -24,6 +31,33 @@ class HybridKemTest {
         try (var initiator = kem.initiate()) {
             HybridKem.Response response = kem.respond(initiator.share());
             assertThat(initiator.finish(response.share())).hasSize(64).isEqualTo(response.secret());
+        }
+    }
+
+    @Test
+    @EnabledForJreRange(min = JAVA_25, disabledReason = "this JDK may have no ML-KEM")
+    void theJdkAndBouncyCastleAgreeInBothRoles() throws Exception {
+        assertThat(MlKem.available()).isInstanceOf(JdkMlKem.class);
+        var other = new HybridKem(new BouncyCastleMlKem(), random);
+        for (List<HybridKem> pair : List.of(List.of(kem, other), List.of(other, kem))) {
+            try (var initiator = pair.getFirst().initiate()) {
+                HybridKem.Response response = pair.getLast().respond(initiator.share());
+                assertThat(initiator.finish(response.share())).hasSize(64).isEqualTo(response.secret());
+            }
+        }
+    }
+
+    @Test
+    @EnabledForJreRange(max = JAVA_23, disabledReason = "this JDK has ML-KEM")
+    void withoutAnyMlKemTheMessageSaysWhatToAdd() throws Exception {
+        assumeThat(MlKem.available()).isInstanceOf(BouncyCastleMlKem.class);
+        URL[] module = {HybridKem.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (var loader = new URLClassLoader(module, ClassLoader.getPlatformClassLoader())) {
+            var constructor = loader.loadClass(HybridKem.class.getName()).getConstructor(SecureRandom.class);
+            assertThatThrownBy(() -> constructor.newInstance(random))
+                    .cause()
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("add org.bouncycastle:bcprov-jdk18on 1.84 or later, or use Java 25");
         }
     }
 
@@ -47,6 +81,11 @@ class HybridKemTest {
 
     @Test
     void invalidSharesAreRejected() throws Exception {
+        assertRejectsInvalidShares(kem);
+        assertRejectsInvalidShares(new HybridKem(new BouncyCastleMlKem(), random));
+    }
+
+    private static void assertRejectsInvalidShares(HybridKem kem) {
         try (var initiator = kem.initiate()) {
             byte[] smallOrder = initiator.share();
             Arrays.fill(smallOrder, 1184, smallOrder.length, (byte) 0);

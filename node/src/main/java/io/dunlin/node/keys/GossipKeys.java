@@ -2,13 +2,11 @@ package io.dunlin.node.keys;
 
 import io.dunlin.gossip.wire.TurningKeys;
 import io.dunlin.ipsec.rotation.KeyRing;
-import java.security.GeneralSecurityException;
+import io.dunlin.ipsec.secret.Hkdf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import javax.crypto.KDF;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.HKDFParameterSpec;
 
 /**
  * Derives the rotating gossip keys from the key ring. In a swarm, each is mixed with a key from the managers, so it ends
@@ -43,22 +41,12 @@ final class GossipKeys {
             for (SecretKey managerKey : mixed) {
                 byte[] salt = managerKey.getEncoded();
                 if (salt != null) { // Otherwise the key has just been retired.
-                    keys.add(hkdf(salt, key));
+                    keys.add(Hkdf.derive(salt, new byte[0], key.length, key));
                     wipe(salt);
                 }
             }
         }
         return keys;
-    }
-
-    private static byte[] hkdf(byte[] salt, byte[] key) {
-        try {
-            var parameters =
-                    HKDFParameterSpec.ofExtract().addSalt(salt).addIKM(key).thenExpand(null, key.length);
-            return KDF.getInstance("HKDF-SHA256").deriveData(parameters);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not provide HKDF", e);
-        }
     }
 
     private static void wipe(byte[] key) {

@@ -1,5 +1,6 @@
 package io.dunlin.node.traversal;
 
+import io.dunlin.ipsec.secret.Hkdf;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +13,8 @@ import java.security.spec.XECPrivateKeySpec;
 import java.security.spec.XECPublicKeySpec;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -40,7 +39,6 @@ final class KeyExchange {
 
     private final String name;
     private final KeyFactory factory;
-    private final KDF hkdf;
     private final PrivateKey privateKey;
     private final byte[] publicKey;
 
@@ -50,11 +48,10 @@ final class KeyExchange {
         random.nextBytes(scalar);
         try {
             factory = KeyFactory.getInstance("X25519");
-            hkdf = KDF.getInstance("HKDF-SHA256");
             privateKey = factory.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, scalar));
             publicKey = multiply(BASE_POINT);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK lacks X25519 or HKDF-SHA256, which paths need", e);
+            throw new IllegalStateException("this JDK lacks X25519, which paths need", e);
         }
     }
 
@@ -92,8 +89,7 @@ final class KeyExchange {
         return agreement.generateSecret();
     }
 
-    private Direction derive(byte[] secret, byte[] senderKey, byte[] receiverKey, String names)
-            throws GeneralSecurityException {
+    private static Direction derive(byte[] secret, byte[] senderKey, byte[] receiverKey, String names) {
         byte[] text = names.getBytes(StandardCharsets.UTF_8);
         byte[] info = ByteBuffer.allocate(LABEL.length() + 2 * KEY_LENGTH + text.length)
                 .put(LABEL.getBytes(StandardCharsets.US_ASCII))
@@ -101,8 +97,7 @@ final class KeyExchange {
                 .put(receiverKey)
                 .put(text)
                 .array();
-        byte[] bytes =
-                hkdf.deriveData(HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(info, KEY_LENGTH + Long.BYTES));
+        byte[] bytes = Hkdf.derive(new byte[0], info, KEY_LENGTH + Long.BYTES, secret);
         long ticket = ByteBuffer.wrap(bytes).getLong(KEY_LENGTH) & TICKET_MASK;
         return new Direction(new SecretKeySpec(bytes, 0, KEY_LENGTH, "AES"), ticket);
     }

@@ -36,8 +36,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import javax.crypto.KDF;
-import javax.crypto.spec.HKDFParameterSpec;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.HKDFParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,11 +108,10 @@ class RevocationTest {
         byte[] managersKey =
                 thief.membership().assignments().orElseThrow().gossipKeys().getFirst();
         byte[] ringKey = ringKey("thief");
-        byte[] mixedKey = KDF.getInstance("HKDF-SHA256")
-                .deriveData(HKDFParameterSpec.ofExtract()
-                        .addSalt(managersKey)
-                        .addIKM(ringKey)
-                        .thenExpand(null, ringKey.length));
+        byte[] mixedKey = new byte[ringKey.length];
+        var hkdf = new HKDFBytesGenerator(new SHA256Digest());
+        hkdf.init(new HKDFParameters(ringKey, managersKey, null));
+        hkdf.generateBytes(mixedKey, 0, mixedKey.length);
         assertThat(canGossip(managersKey)).isTrue();
         assertThat(canGossip(mixedKey)).isTrue();
         Link link = dial(managersKey);

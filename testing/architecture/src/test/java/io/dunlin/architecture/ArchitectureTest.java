@@ -341,7 +341,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void encryptionUsesTheJdkTheCoresPacketsAndOptionallyBouncyCastle() {
+    void encryptionUsesTheJdkTheCoresPacketsAndBouncyCastle() {
         classes()
                 .that(resideInAPackage("io.dunlin.ipsec.."))
                 .should()

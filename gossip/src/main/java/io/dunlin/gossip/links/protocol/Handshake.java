@@ -20,9 +20,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
-import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -207,22 +207,29 @@ public final class Handshake {
         return agreement.generateSecret();
     }
 
-    /** Derives the secrets of one session. */
-    private static final class Derivation {
-        private static final int LENGTH = 32;
+    /** Derives the secrets of one session with HKDF (RFC 5869). Each is 32 bytes long, which is one block. */
+    static final class Derivation {
+        private static final String HMAC = "HmacSHA256";
 
         private final byte[] gossipKey;
         private final byte[] serverKey;
-        private final HKDFParameterSpec.Builder input;
+        private final Mac expand;
 
-        Derivation(byte[] gossipKey, byte[] sharedSecret, byte[] transcript, byte[] serverKey) {
+        Derivation(byte[] gossipKey, byte[] sharedSecret, byte[] transcript, byte[] serverKey)
+                throws GeneralSecurityException {
             this.gossipKey = gossipKey;
             this.serverKey = serverKey;
-            this.input = HKDFParameterSpec.ofExtract()
-                    .addSalt(transcript)
-                    .addSalt(serverKey)
-                    .addIKM(sharedSecret)
-                    .addIKM(gossipKey);
+            byte[] salt = ByteBuffer.allocate(transcript.length + serverKey.length)
+                    .put(transcript)
+                    .put(serverKey)
+                    .array();
+            Mac extract = Mac.getInstance(HMAC);
+            extract.init(new SecretKeySpec(salt, HMAC));
+            extract.update(sharedSecret);
+            byte[] pseudorandomKey = extract.doFinal(gossipKey);
+            this.expand = Mac.getInstance(HMAC);
+            expand.init(new SecretKeySpec(pseudorandomKey, HMAC));
+            Arrays.fill(pseudorandomKey, (byte) 0);
             Arrays.fill(sharedSecret, (byte) 0);
         }
 
@@ -236,8 +243,9 @@ public final class Handshake {
             return new KeyProofs(keys, gossipKey, isClient ? client : server, isClient ? server : client);
         }
 
-        private byte[] derive(String purpose) throws GeneralSecurityException {
-            return KDF.getInstance("HKDF-SHA256").deriveData(input.thenExpand(purpose.getBytes(UTF_8), LENGTH));
+        byte[] derive(String purpose) {
+            expand.update(purpose.getBytes(UTF_8));
+            return expand.doFinal(new byte[] {1});
         }
     }
 }

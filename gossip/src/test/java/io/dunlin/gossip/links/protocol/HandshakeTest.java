@@ -156,4 +156,18 @@ class HandshakeTest {
         assertThatIOException().isThrownBy(() -> Preamble.read(stream, new byte[] {(byte) 0xD1, 'L'}));
         assertThat(stream.written.toByteArray()).containsExactly(0xD1, 'A', 'C', 'K', 1);
     }
+
+    /** The expected key is from the HKDF of JDK 25, which released nodes use. */
+    @Test
+    void derivesTheSameSessionKeysAsReleasedNodes() throws Exception {
+        var derivation = new Handshake.Derivation(
+                "gossip".getBytes(ISO_8859_1),
+                "shared".getBytes(ISO_8859_1),
+                "transcript".getBytes(ISO_8859_1),
+                "server".getBytes(ISO_8859_1));
+        assertThat(derivation.derive("server key")).hasSize(32);
+        assertThat(derivation.derive("client key"))
+                .asHexString()
+                .isEqualToIgnoringCase("0c74fbbce63cf8d800827b176b6687c4bd29cd77dd8c0a708789e74686d758a3");
+    }
 }

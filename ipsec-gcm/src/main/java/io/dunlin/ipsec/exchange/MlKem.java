@@ -1,0 +1,51 @@
+package io.dunlin.ipsec.exchange;
+
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.Security;
+
+/**
+ * ML-KEM-768 (FIPS 203) on raw keys and ciphertexts, which are the same in every implementation. Thread-safe. The
+ * caller must wipe each secret.
+ */
+interface MlKem {
+    int ENCAPSULATION_KEY_LENGTH = 1184;
+    int CIPHERTEXT_LENGTH = 1088;
+
+    /** The key pair of one exchange. */
+    interface Keys {
+        byte[] encapsulationKey();
+
+        byte[] decapsulate(byte[] ciphertext) throws GeneralSecurityException;
+
+        /** Wipes the private key if the implementation can. Otherwise, it is left to the garbage collector. */
+        void wipe();
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are handed over, and never compared.
+    record Encapsulated(byte[] ciphertext, byte[] secret) {}
+
+    Keys generate(SecureRandom random) throws GeneralSecurityException;
+
+    Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException;
+
+    /**
+     * Returns the JDK's implementation, or Bouncy Castle's if the JDK has none.
+     *
+     * @throws IllegalStateException if neither is available
+     */
+    static MlKem available() {
+        if (Security.getProviders("KEM." + JdkMlKem.ALGORITHM) != null) {
+            return new JdkMlKem();
+        }
+        try {
+            Class.forName("org.bouncycastle.crypto.kems.MLKEMExtractor", false, MlKem.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "encryption needs ML-KEM, which Java " + Runtime.version().feature()
+                            + " lacks: add org.bouncycastle:bcprov-jdk18on 1.84 or later, or use Java 25 or later",
+                    e);
+        }
+        return new BouncyCastleMlKem();
+    }
+}
