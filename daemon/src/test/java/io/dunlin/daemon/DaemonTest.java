@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -128,7 +128,7 @@ class DaemonTest {
     @Test
     void aFailedStartLeavesNothingBehind() throws IOException {
         Path file = write(1, 1500, BACKEND);
-        try (var _ = new DatagramSocket(NodeConfig.VXLAN_PORT, InetAddress.ofLiteral("127.0.99.1"))) {
+        try (var _ = new DatagramSocket(NodeConfig.VXLAN_PORT, IpAddress.parse("127.0.99.1").toInetAddress())) {
             assertThatThrownBy(() -> start(file))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("4789");

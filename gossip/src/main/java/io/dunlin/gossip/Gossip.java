@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,8 +62,6 @@ public final class Gossip implements AutoCloseable {
      * randomness.
      */
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
-
-    private static final String FAST_RANDOM = "L64X128MixRandom";
 
     private final GossipConfig config;
     private final GossipThreads threads;
@@ -205,7 +204,8 @@ public final class Gossip implements AutoCloseable {
         var dispatcher = new ListenerDispatcher(config.name(), listener, clock);
         this.messages = new UserMessages(dispatcher::message);
         SecureRandom entropy = ENTROPY.get();
-        RandomGenerator random = RandomGeneratorFactory.of(FAST_RANDOM).create(entropy.nextLong());
+        // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
+        RandomGenerator random = new SplittableRandom(entropy.nextLong());
         TableLimits limits = config.tables();
         this.tables = limits == null ? null : new Tables(config.name(), clock, random, limits.within(maxHeap));
         this.keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());

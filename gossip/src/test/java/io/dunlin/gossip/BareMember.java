@@ -1,5 +1,7 @@
 package io.dunlin.gossip;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
+
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
 import io.dunlin.gossip.routing.ProtocolHooks;
@@ -13,7 +15,6 @@ import io.dunlin.gossip.wire.Message.Versions;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.TurningKeys;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -62,7 +63,7 @@ final class BareMember implements AutoCloseable {
         var clock = new LoopClock(loop, System::currentTimeMillis);
         var transport = between.apply(new SocketTransport(
                 loop,
-                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                new InetSocketAddress(literal("127.0.0.1"), 0),
                 usual.profile().streamTimeout(),
                 new TransportCounters(),
                 Runtime.getRuntime().maxMemory()));

@@ -7,13 +7,13 @@ import static io.dunlin.gossip.routing.Reachability.State.OUTBOUND_ONLY;
 import static io.dunlin.gossip.routing.Reachability.State.REACHABLE;
 import static io.dunlin.gossip.routing.Reachability.State.UNKNOWN;
 import static io.dunlin.gossip.routing.Reachability.State.UNREACHABLE;
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.RoutedCluster.Node;
 import io.dunlin.gossip.routing.Reachability;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -145,7 +145,7 @@ class DialBackSimulationTest {
         Node node = cluster.start(
                 2,
                 spec -> {
-                    spec.ownAddress = InetAddress.ofLiteral("192.168.0.2");
+                    spec.ownAddress = literal("192.168.0.2");
                     spec.hasSourceNat = true;
                     spec.isFirewalled = true;
                 },

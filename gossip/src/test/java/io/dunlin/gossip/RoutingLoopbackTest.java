@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,7 +55,7 @@ class RoutingLoopbackTest {
     @Tag("slow")
     @Test
     void aMemberThatAdvertisesTheWrongPortWorksThroughItsHomeNodes() throws Exception {
-        var wrongPort = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
+        var wrongPort = new ServerSocket(0, 50, literal("127.0.0.1"));
         started.push(wrongPort);
         JavaMember seed = routed("seed", config -> config);
         JavaMember other = routed("other", config -> config.join(seed.address()));
@@ -98,7 +99,7 @@ class RoutingLoopbackTest {
 
     @Test
     void closingDuringADialLeavesNoThreadOrSocket() throws Exception {
-        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        InetAddress loopback = literal("127.0.0.1");
         var silentSeed = new ServerSocket(0, 50, loopback);
         started.push(silentSeed);
         Set<Thread> before = Thread.getAllStackTraces().keySet();
@@ -129,7 +130,7 @@ class RoutingLoopbackTest {
         JavaMember standalone = JavaMember.start("standalone", RoutingLoopbackTest::shared);
         started.push(standalone);
         try (var notListening = new Socket()) {
-            notListening.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+            notListening.bind(new InetSocketAddress(literal("127.0.0.1"), 0));
             List<HostPort> seeds = List.of(new HostPort("127.0.0.1", notListening.getLocalPort()));
 
             assertThat(member.gossip().join(seeds).get())

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.BindException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,8 +66,8 @@ final class SerfMember implements AutoCloseable {
     /** Returns a port that is currently free for both UDP and TCP. */
     private static int freePort() throws IOException {
         while (true) {
-            try (var udp = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"));
-                    var tcp = new ServerSocket(udp.getLocalPort(), 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            try (var udp = new DatagramSocket(0, literal("127.0.0.1"));
+                    var tcp = new ServerSocket(udp.getLocalPort(), 1, literal("127.0.0.1"))) {
                 return tcp.getLocalPort();
             } catch (BindException e) {
                 // the TCP port is in use, so try another

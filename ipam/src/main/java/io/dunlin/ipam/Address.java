@@ -41,12 +41,26 @@ public record Address(long high, long low) implements Comparable<Address> {
     public static Result<Address> read(String text) {
         if (IPV4_TEXT.matcher(text).matches() || IPV6_TEXT.matcher(text).matches()) {
             try {
-                return new Result.Granted<>(of(InetAddress.ofLiteral(text)));
-            } catch (IllegalArgumentException _) {
+                // The JDK never looks up a string in brackets.
+                return new Result.Granted<>(
+                        text.contains(":") ? of(InetAddress.getByName("[" + text + "]")) : parseIpv4(text));
+            } catch (UnknownHostException _) {
                 // fall through to the generic error below
             }
         }
         return Invalid.because("not an IP address: " + Invalid.quote(text) + " (like 10.0.0.2 or fd00::2)");
+    }
+
+    private static Address parseIpv4(String text) throws UnknownHostException {
+        int bits = 0;
+        for (String part : text.split("\\.", -1)) {
+            int octet = Integer.parseInt(part);
+            if (octet > 255) {
+                throw new UnknownHostException(text);
+            }
+            bits = bits << Byte.SIZE | octet;
+        }
+        return ofIpv4(bits);
     }
 
     /**

@@ -140,7 +140,7 @@ class FlowMemoryTest {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), FullTable.class.getName(), "8"));
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var output = process.inputReader()) {
-            String said = String.join("\n", output.readAllLines());
+            String said = String.join("\n", output.lines().toList());
             assertThat(process.waitFor()).as(said).isZero();
             return said;
         } finally {

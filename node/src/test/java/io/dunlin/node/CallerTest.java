@@ -86,7 +86,7 @@ class CallerTest {
     }
 
     private static Optional<Caller> callerAt(String address) {
-        return here.caller(InetAddress.ofLiteral(address));
+        return here.caller(IpAddress.parse(address).toInetAddress());
     }
 
     /** Accepts the client's connection, and returns its caller. */
@@ -168,9 +168,9 @@ class CallerTest {
                     .isPresent());
             assertThat(callerAt("10.0.0.13").orElseThrow().labels()).containsEntry("tier", "batch");
 
-            Optional<Caller> before = there.caller(InetAddress.ofLiteral("10.0.0.13"));
+            Optional<Caller> before = there.caller(IpAddress.parse("10.0.0.13").toInetAddress());
             there.services().drain("worker", Duration.ofMinutes(1));
-            assertThat(there.caller(InetAddress.ofLiteral("fd00:a::13"))).isSameAs(before);
+            assertThat(there.caller(IpAddress.parse("fd00:a::13").toInetAddress())).isSameAs(before);
         }
         await(() -> callerAt("10.0.0.13").isEmpty());
     }
@@ -185,7 +185,7 @@ class CallerTest {
             assertThat(callerAt("10.0.0.14").orElseThrow().labels())
                     .isEqualTo(Map.of("a", "first", "b", "second", "c", "own"));
 
-            InetAddress address = InetAddress.ofLiteral("10.0.0.14");
+            InetAddress address = IpAddress.parse("10.0.0.14").toInetAddress();
             await(() -> there.caller(address)
                     .filter(caller -> caller.isService("first"))
                     .isPresent());
@@ -201,7 +201,7 @@ class CallerTest {
     void aStaticEndpointIsIdentifiedOnlyInItsNetworkAndAClosedNetworkKnowsNobody() throws IOException {
         var plain = NetworkSpec.named("plain").vni(4097).subnet("10.0.1.0/24");
         var printer = RemoteSpec.named("printer").address("10.0.1.9").vtep(PREFIX + 9);
-        InetAddress address = InetAddress.ofLiteral("10.0.1.9");
+        InetAddress address = IpAddress.parse("10.0.1.9").toInetAddress();
         OverlayNetwork first = one.network(plain);
         first.remote(printer);
         assertThat(first.caller(address).orElseThrow()).hasToString("endpoint printer (static) in network plain");

@@ -17,7 +17,6 @@ import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -194,7 +193,7 @@ class PacketCaptureTest {
         Path file = directory.resolve("web.pcapng");
         try (PacketCapture capture = onWest.capture(CaptureOptions.DEFAULT);
                 var listener = db.serverSocketFactory().createServerSocket(7000);
-                Socket client = web.socketFactory().createSocket(InetAddress.ofLiteral("10.0.0.3"), 7000);
+                Socket client = web.socketFactory().createSocket(IpAddress.parse("10.0.0.3").toInetAddress(), 7000);
                 Socket server = listener.accept()) {
             transfer(client, server, data);
             transfer(server, client, data);

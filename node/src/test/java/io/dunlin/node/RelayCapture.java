@@ -8,8 +8,8 @@ import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ final class RelayCapture {
 
     RelayCapture(NamespaceLab lab, String relay) throws IOException {
         relayAddress =
-                ByteBuffer.wrap(InetAddress.ofLiteral(relay).getAddress()).getInt();
+                ByteBuffer.wrap(IpAddress.parse(relay).toInetAddress().getAddress()).getInt();
         frames = new FrameCapture(lab, "--immediate-mode -B 16384 ip and udp 2>/dev/null", this::keep);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -47,7 +48,7 @@ class DeniedConnectTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "fd00::3"})
     void aDeniedConnectionIsRefusedByItsFirstSegment(String address) throws IOException {
-        InetAddress server = InetAddress.ofLiteral(address);
+        InetAddress server = IpAddress.parse(address).toInetAddress();
         try (ServerSocket _ = pair.second().serverSocketFactory().createServerSocket(ALLOWED);
                 ServerSocket _ = pair.second().serverSocketFactory().createServerSocket(DENIED);
                 Socket _ = pair.first().socketFactory().createSocket(server, ALLOWED);
@@ -69,7 +70,7 @@ class DeniedConnectTest {
     void aConnectedDatagramChannelReportsADeniedDatagram(String address) throws IOException {
         try (var _ = pair.second().datagramSocket(DENIED);
                 DatagramChannel channel = client.openDatagramChannel()) {
-            channel.connect(new InetSocketAddress(InetAddress.ofLiteral(address), DENIED));
+            channel.connect(new InetSocketAddress(IpAddress.parse(address).toInetAddress(), DENIED));
             channel.write(ByteBuffer.allocate(1));
             assertThatThrownBy(() -> channel.read(ByteBuffer.allocate(1))).isInstanceOf(PortUnreachableException.class);
         }

@@ -14,8 +14,8 @@ import java.net.InetAddress;
 
 /** A node with two dual-stack socket endpoints on one network. */
 public final class EndpointPair implements AutoCloseable {
-    public static final InetAddress FIRST = InetAddress.ofLiteral("10.0.0.2");
-    public static final InetAddress SECOND = InetAddress.ofLiteral("10.0.0.3");
+    public static final InetAddress FIRST = IpAddress.parse("10.0.0.2").toInetAddress();
+    public static final InetAddress SECOND = IpAddress.parse("10.0.0.3").toInetAddress();
 
     private static final Cidr IPV4 = Cidr.parse("10.0.0.0/24");
     private static final Cidr IPV6 = Cidr.parse("fd00::/64");

@@ -24,7 +24,7 @@ import java.util.Set;
  */
 record LocalHost(Set<InetAddress> addresses, List<InetAddress> external, Set<InetAddress> broadcasts) {
     static final LocalHost UNKNOWN =
-            new LocalHost(Set.of(), List.of(), Set.of(InetAddress.ofLiteral("255.255.255.255")));
+            new LocalHost(Set.of(), List.of(), Set.of(IpAddress.parse("255.255.255.255").toInetAddress()));
 
     /** Subnets with a longer prefix have no broadcast address (RFC 3021). */
     private static final int MAX_BROADCAST_PREFIX = 30;

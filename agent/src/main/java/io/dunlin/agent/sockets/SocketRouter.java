@@ -1,7 +1,9 @@
 package io.dunlin.agent.sockets;
 
 import io.dunlin.agent.patch.Overlay;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +23,7 @@ import java.util.Optional;
 final class SocketRouter {
     static final InetAddress WILDCARD = new InetSocketAddress(0).getAddress();
 
-    private static final InetAddress IPV4_LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final Overlay overlay;
     private final Routing routing;
@@ -104,7 +106,9 @@ final class SocketRouter {
             return Optional.empty();
         }
         try {
-            return Optional.of(InetAddress.ofLiteral(host));
+            // The brackets keep a port from being accepted.
+            String bracketed = host.startsWith("[") && host.endsWith("]") ? host : "[" + host + "]";
+            return Optional.ofNullable(HostPort.parse(bracketed, 0).address().getAddress());
         } catch (IllegalArgumentException isName) {
             return Optional.empty();
         }

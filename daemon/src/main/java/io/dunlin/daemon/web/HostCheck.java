@@ -1,6 +1,6 @@
 package io.dunlin.daemon.web;
 
-import java.net.InetAddress;
+import io.dunlin.gossip.transport.HostPort;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +51,7 @@ final class HostCheck {
             return false;
         }
         try {
-            var _ = InetAddress.ofLiteral(isInBrackets ? name.substring(1, name.length() - 1) : name);
-            return true;
+            return !HostPort.parse(name, 0).address().isUnresolved();
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -23,9 +23,9 @@ import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ final class MemoryMember implements Closeable {
     MemoryMember(MemoryManagers managers, MemoryPlatform platform, Host host, String name, String address, Role role)
             throws IOException {
         this.host = host;
-        part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmAddresses.PORT), role);
+        part = managers.join(name, new InetSocketAddress(IpAddress.parse(address).toInetAddress(), SwarmAddresses.PORT), role);
         gossip = SwarmGossip.of(part, host);
         NodeConfig config = SwarmSettings.complete(
                 NodeConfig.named(name).dataPath(address),

@@ -2,15 +2,15 @@ package io.dunlin.daemon.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.NetworkInterface;
 import org.junit.jupiter.api.Test;
 
 class SwarmAddressesTest {
     @Test
     void theListenAddressMayBeAnInterfaceWithAPort() throws IOException {
-        String loopback = NetworkInterface.getByInetAddress(InetAddress.ofLiteral("127.0.0.1"))
+        String loopback = NetworkInterface.getByInetAddress(IpAddress.parse("127.0.0.1").toInetAddress())
                 .getName();
 
         assertThat(SwarmAddresses.choose(null, loopback + ":2378", null, null).listen())

@@ -63,21 +63,15 @@ public record HostPort(String host, int port) {
      * because it may name an interface of another host.
      */
     private static boolean isIpv6(String text) {
-        try {
-            var _ = Inet6Address.ofLiteral(text.replaceFirst("%[\\w.-]+$", ""));
-            return true;
-        } catch (IllegalArgumentException _) {
-            return false;
-        }
+        return text.contains(":")
+                && AddressLiteral.parse(text.replaceFirst("%[\\w.-]+$", "")).isPresent();
     }
 
     /** Returns this host and port as a socket address. A host name is left unresolved. */
     public InetSocketAddress address() {
-        try {
-            return new InetSocketAddress(InetAddress.ofLiteral(host), port);
-        } catch (IllegalArgumentException e) {
-            return InetSocketAddress.createUnresolved(host, port);
-        }
+        return AddressLiteral.parse(host)
+                .map(address -> new InetSocketAddress(address, port))
+                .orElseGet(() -> InetSocketAddress.createUnresolved(host, port));
     }
 
     /** Formats a socket address, for example as {@code 10.0.0.1:7946} or {@code [fd00:0:0:0:0:0:0:1]:7946}. */

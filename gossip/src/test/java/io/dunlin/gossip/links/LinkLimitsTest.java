@@ -5,6 +5,7 @@ import static io.dunlin.gossip.links.LinkedMember.await;
 import static io.dunlin.gossip.links.LinkedMember.failureOf;
 import static io.dunlin.gossip.links.LinkedMember.key;
 import static io.dunlin.gossip.links.LinkedMember.next;
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +47,7 @@ class LinkLimitsTest {
         next(home.opened);
         for (int i = 0; i < 20; i++) {
             resources.add(
-                    new Socket(LinkedMember.loopback(), home.tlsPort.port(), InetAddress.ofLiteral("127.0.0.2"), 0));
+                    new Socket(LinkedMember.loopback(), home.tlsPort.port(), literal("127.0.0.2"), 0));
         }
         await(() -> home.count(LinkCounter.REFUSED_TOO_MANY) == 16);
 
@@ -139,7 +140,7 @@ class LinkLimitsTest {
     @Test
     void theAddressesOfAnIpv6PrefixAreOneClient() {
         List<Client> clients = Stream.of("2001:db8::1", "2001:db8::2:2", "2001:db8:0:1::1", "192.0.2.1", "192.0.2.2")
-                .map(address -> Client.of(InetAddress.ofLiteral(address)))
+                .map(address -> Client.of(literal(address)))
                 .toList();
         assertThat(clients.get(0)).isEqualTo(clients.get(1));
         assertThat(clients.subList(1, 5)).doesNotHaveDuplicates();
@@ -153,7 +154,7 @@ class LinkLimitsTest {
         home.links.server().serveManagers(() -> List.of(manager.address()));
         var statuses = new ArrayList<Integer>();
         for (int i = 0; i < 10; i++) {
-            InetAddress source = InetAddress.ofLiteral(i < 7 ? "127.0.0.2" : "127.0.0.3");
+            InetAddress source = literal(i < 7 ? "127.0.0.2" : "127.0.0.3");
             Socket client = resources.add(new Socket(LinkedMember.loopback(), home.plainPort.port(), source, 0));
             client.getOutputStream().write(MANAGER_PREAMBLE);
             statuses.add((int) client.getInputStream().readNBytes(5)[4]);

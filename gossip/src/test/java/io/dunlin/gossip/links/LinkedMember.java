@@ -1,5 +1,6 @@
 package io.dunlin.gossip.links;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,7 +85,7 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     }
 
     static InetAddress loopback() {
-        return InetAddress.ofLiteral(LOOPBACK);
+        return literal(LOOPBACK);
     }
 
     static <T> T next(BlockingQueue<T> queue) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.dunlin.gossip.sockets;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -22,7 +23,7 @@ class PeerStreamsTest {
         private long needed;
 
         FakeStream(int host, long opened) {
-            this.peer = InetAddress.ofLiteral("192.0.2." + host);
+            this.peer = literal("192.0.2." + host);
             this.opened = opened;
         }
 

@@ -2,6 +2,7 @@ package io.dunlin.gossip.sockets;
 
 import static io.dunlin.gossip.sockets.Stations.LONG;
 import static io.dunlin.gossip.sockets.Stations.at;
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static io.dunlin.gossip.transport.TransportCounter.*;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +13,6 @@ import io.dunlin.gossip.transport.Transport.CallResult;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -41,7 +41,7 @@ class SocketTransportTest {
 
     private static void assumeIpv6(String address) throws IOException {
         if (address.contains(":")) {
-            try (var probe = new ServerSocket(0, 1, InetAddress.ofLiteral(address))) {
+            try (var probe = new ServerSocket(0, 1, literal(address))) {
                 assumeThat(probe.isBound()).isTrue();
             } catch (IOException e) {
                 assumeThat(false).as("this host has no IPv6 loopback").isTrue();
@@ -148,7 +148,7 @@ class SocketTransportTest {
 
     @Test
     void aTcpPortInUseLeavesTheUdpPortFree() throws Exception {
-        try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (var taken = new ServerSocket(0, 1, literal("127.0.0.1"))) {
             var address = at("127.0.0.1", taken.getLocalPort());
 
             assertThatThrownBy(() -> stations.open(address, LONG))
@@ -208,7 +208,7 @@ class SocketTransportTest {
     @Test
     void aCallThatIsNotAnsweredFailsAtItsDeadline() throws Exception {
         var a = stations.open("127.0.0.1");
-        try (var silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (var silent = new ServerSocket(0, 1, literal("127.0.0.1"))) {
             var to = (InetSocketAddress) silent.getLocalSocketAddress();
 
             assertThat(((CallResult.Failed) a.call(to, "hello", true, SHORT)).why())
@@ -221,7 +221,7 @@ class SocketTransportTest {
     @ValueSource(strings = {"", "00", "00000005616263", "ffffffff", "000000"})
     void malformedResponseFailsTheCall(String hex) throws Exception {
         var a = stations.open("127.0.0.1");
-        try (var peer = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (var peer = new ServerSocket(0, 1, literal("127.0.0.1"))) {
             var result = a.begin((InetSocketAddress) peer.getLocalSocketAddress(), "hello", true, LONG);
             try (var socket = peer.accept()) {
                 assertThat(socket.getInputStream().readNBytes(9)).hasSize(9);
@@ -236,7 +236,7 @@ class SocketTransportTest {
     @Test
     void callsBeyondTheLimitFailAtOnceAndOthersDoNot() throws Exception {
         var a = stations.open("127.0.0.1");
-        try (var silent = new ServerSocket(0, 200, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (var silent = new ServerSocket(0, 200, literal("127.0.0.1"))) {
             var to = (InetSocketAddress) silent.getLocalSocketAddress();
             var waiting = new ArrayList<CompletableFuture<CallResult>>();
             for (int i = 0; i < SocketTransport.MAX_OUTBOUND_CALLS; i++) {
@@ -259,7 +259,7 @@ class SocketTransportTest {
         var client = new Socket(a.address.getAddress(), a.address.getPort());
         a.awaitStreams(1);
         try (client;
-                var silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+                var silent = new ServerSocket(0, 1, literal("127.0.0.1"))) {
             var pending = a.begin((InetSocketAddress) silent.getLocalSocketAddress(), "hello", true, LONG);
 
             a.close();

@@ -1,7 +1,8 @@
 package io.dunlin.gossip.sockets;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
+
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class Stations implements AutoCloseable {
     }
 
     static InetSocketAddress at(String address, int port) {
-        return new InetSocketAddress(InetAddress.ofLiteral(address), port);
+        return new InetSocketAddress(literal(address), port);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.dunlin.gossip.transport;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +39,7 @@ class HostPortTest {
     @Test
     void doesNotResolveNames() {
         assertThat(HostPort.parse("127.0.0.1:80", 0).address())
-                .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 80));
+                .isEqualTo(new InetSocketAddress(literal("127.0.0.1"), 80));
         assertThat(HostPort.parse("localhost:80", 0).address())
                 .isEqualTo(InetSocketAddress.createUnresolved("localhost", 80));
     }
@@ -48,9 +48,9 @@ class HostPortTest {
     void formatsInTheSyntaxItParses() {
         assertThat(HostPort.parse("[fd00::1]:80", 0)).hasToString("[fd00::1]:80");
         assertThat(HostPort.parse("a.b:80", 0)).hasToString("a.b:80");
-        assertThat(HostPort.text(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1)))
+        assertThat(HostPort.text(new InetSocketAddress(literal("127.0.0.1"), 1)))
                 .isEqualTo("127.0.0.1:1");
-        assertThat(HostPort.text(new InetSocketAddress(InetAddress.ofLiteral("::1"), 1)))
+        assertThat(HostPort.text(new InetSocketAddress(literal("::1"), 1)))
                 .isEqualTo("[0:0:0:0:0:0:0:1]:1");
         assertThat(HostPort.text(InetSocketAddress.createUnresolved("a.b", 1))).isEqualTo("a.b:1");
     }

@@ -1,5 +1,6 @@
 package io.dunlin.gossip.wire;
 
+import static io.dunlin.gossip.transport.TestAddresses.literal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -16,7 +17,6 @@ import io.dunlin.gossip.wire.Message.State;
 import io.dunlin.gossip.wire.Message.User;
 import io.dunlin.gossip.wire.Message.Versions;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -365,7 +365,7 @@ class StreamCodecTest {
 
         var node = new NodeState(
                 "",
-                new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 0),
+                new InetSocketAddress(literal("192.0.2.1"), 0),
                 Bytes.EMPTY,
                 0,
                 State.ALIVE,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.PortOptions.Proxy;
-import java.net.InetAddress;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -23,8 +23,8 @@ class ProxyHeaderTest {
 
     private static ClientAddresses caller(String client, int port, String called, int calledPort) {
         return new ClientAddresses(
-                new InetSocketAddress(InetAddress.ofLiteral(client), port),
-                new InetSocketAddress(InetAddress.ofLiteral(called), calledPort));
+                new InetSocketAddress(IpAddress.parse(client).toInetAddress(), port),
+                new InetSocketAddress(IpAddress.parse(called).toInetAddress(), calledPort));
     }
 
     private static byte[] ascii(String text) {

@@ -14,7 +14,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ class StandInSocketTest {
         DropReason refusal;
 
         ScriptedSocket(String address, int port) {
-            local = new InetSocketAddress(InetAddress.ofLiteral(address), port);
+            local = new InetSocketAddress(IpAddress.parse(address).toInetAddress(), port);
         }
 
         @Override

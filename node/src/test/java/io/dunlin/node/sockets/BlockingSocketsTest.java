@@ -11,6 +11,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
@@ -138,7 +139,7 @@ class BlockingSocketsTest {
     void anEndpointReachesItselfOverLoopback(String address) throws Exception {
         var data = new byte[MORE_THAN_THE_BUFFERS];
         new Random(1).nextBytes(data);
-        var _ = startWriting(server.socketFactory().createSocket(InetAddress.ofLiteral(address), 80), data);
+        var _ = startWriting(server.socketFactory().createSocket(IpAddress.parse(address).toInetAddress(), 80), data);
         Socket peer = listener.accept();
         assertThat(peer.getInetAddress().isLoopbackAddress()).isTrue();
         assertThat(Arrays.mismatch(peer.getInputStream().readNBytes(data.length), data))

@@ -9,6 +9,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -71,7 +72,7 @@ class SocketsDifferentialTest {
     }
 
     private static InetAddress loopback(String literal) throws IOException {
-        InetAddress address = InetAddress.ofLiteral(literal);
+        InetAddress address = IpAddress.parse(literal).toInetAddress();
         assumeTrue(NetworkInterface.getByInetAddress(address) != null, "this host does not have " + literal);
         return address;
     }
@@ -89,10 +90,10 @@ class SocketsDifferentialTest {
         var jdk = new TcpScenario.Hosts(sockets, loopback, sockets, ServerSocketFactory.getDefault(), loopback);
         var overlay = new TcpScenario.Hosts(
                 (from.equals(to) ? server : client).socketFactory(),
-                InetAddress.ofLiteral(from),
+                IpAddress.parse(from).toInetAddress(),
                 server.socketFactory(),
                 server.serverSocketFactory(),
-                InetAddress.ofLiteral(to));
+                IpAddress.parse(to).toInetAddress());
         assertThat(compare(seedOffset, seed -> runTcp(jdk, seed), seed -> runTcp(overlay, seed)))
                 .as("the scenarios reach the interesting cases")
                 .anyMatch(line -> line.endsWith("read at the end -> -1"))
@@ -112,8 +113,8 @@ class SocketsDifferentialTest {
             throws IOException {
         UdpScenario.Host jdk = UdpScenario.ofJdk(loopback(jdkAddress));
         List<UdpScenario.Host> overlay = List.of(
-                UdpScenario.ofOverlay(from.equals(to) ? server : client, InetAddress.ofLiteral(from)),
-                UdpScenario.ofOverlay(server, InetAddress.ofLiteral(to)));
+                UdpScenario.ofOverlay(from.equals(to) ? server : client, IpAddress.parse(from).toInetAddress()),
+                UdpScenario.ofOverlay(server, IpAddress.parse(to).toInetAddress()));
         assertThat(compare(seedOffset, seed -> runUdp(List.of(jdk, jdk), seed), seed -> runUdp(overlay, seed)))
                 .as("the scenarios reach the interesting cases")
                 .anyMatch(line -> line.endsWith("send 65507 -> ok"))

@@ -4,6 +4,7 @@ import static io.dunlin.node.sockets.Transcript.LONG_MILLIS;
 import static io.dunlin.node.sockets.Transcript.SHORT_MILLIS;
 
 import io.dunlin.testkit.Await;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,7 +36,7 @@ final class TcpScenario implements AutoCloseable {
     private static final int MAX_UNREAD = 20_000;
 
     /** An address that no host of the test has (RFC 5737). It is only ever passed to {@code bind}. */
-    private static final InetAddress FOREIGN = InetAddress.ofLiteral("203.0.113.9");
+    private static final InetAddress FOREIGN = IpAddress.parse("203.0.113.9").toInetAddress();
 
     /** An implementation of sockets: one host that connects, and one that listens. */
     record Hosts(

@@ -13,7 +13,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +69,7 @@ class EmbeddedRoutingMeshTest {
     }
 
     private static Socket connect() throws IOException {
-        return new Socket(InetAddress.ofLiteral(WORKER), PORT);
+        return new Socket(IpAddress.parse(WORKER).toInetAddress(), PORT);
     }
 
     /** Returns the greeting behind the published port, or the exception as text. */
@@ -111,7 +110,7 @@ class EmbeddedRoutingMeshTest {
     @Test
     void aPortThatIsInUseIsReportedAndOpenedOnceItIsFree() throws IOException {
         try (SwarmNode manager = SwarmNode.init(config("manager", MANAGER).publishPorts())) {
-            try (var _ = new ServerSocket(PORT, 1, InetAddress.ofLiteral(WORKER))) {
+            try (var _ = new ServerSocket(PORT, 1, IpAddress.parse(WORKER).toInetAddress())) {
                 publishWeb(manager);
                 await(
                         () -> portProblems(manager).toString(),

@@ -32,9 +32,9 @@ import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +110,7 @@ class InvalidServicesTest {
     @BeforeEach
     void start() throws IOException {
         part = new MemoryManagers(host, IpamConfig.defaults(), 4000)
-                .join("m", new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 2377), Role.MANAGER);
+                .join("m", new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377), Role.MANAGER);
         gossip = SwarmGossip.of(part, host);
         node = OverlayNode.start(
                 SwarmSettings.complete(NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),

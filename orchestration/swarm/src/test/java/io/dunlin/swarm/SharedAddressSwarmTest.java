@@ -17,7 +17,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -66,7 +65,7 @@ class SharedAddressSwarmTest {
 
     /** Returns the greeting behind the published port, or the exception as text. */
     private static String greeting() {
-        try (var socket = new Socket(InetAddress.ofLiteral(HOST), PUBLISHED)) {
+        try (var socket = new Socket(IpAddress.parse(HOST).toInetAddress(), PUBLISHED)) {
             socket.setSoTimeout(5000);
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         } catch (IOException e) {
@@ -121,7 +120,7 @@ class SharedAddressSwarmTest {
         assertThat(portOfWorker("beside", HOST, PortPolicy.PREFERRED)).isBetween(46_000, 46_999);
         assertThat(portOfWorker("beside", HOST, PortPolicy.FIXED)).isEqualTo(SWARM_PORT);
         assertThat(portOfWorker("apart", OTHER, PortPolicy.AUTO)).isEqualTo(SWARM_PORT);
-        try (var _ = new DatagramSocket(SWARM_PORT, InetAddress.ofLiteral(OTHER))) {
+        try (var _ = new DatagramSocket(SWARM_PORT, IpAddress.parse(OTHER).toInetAddress())) {
             assertThat(portOfWorker("apart", OTHER, PortPolicy.AUTO)).isBetween(46_000, 46_999);
         }
     }
@@ -164,7 +163,7 @@ class SharedAddressSwarmTest {
 
     @Test
     void aManagerNeedsTheDefaultPorts() throws IOException {
-        try (var _ = new DatagramSocket(7946, InetAddress.ofLiteral(HOST))) {
+        try (var _ = new DatagramSocket(7946, IpAddress.parse(HOST).toInetAddress())) {
             assertThatThrownBy(() -> SwarmNode.init(config("manager"))).hasMessageContaining(HOST + ":7946");
         }
     }

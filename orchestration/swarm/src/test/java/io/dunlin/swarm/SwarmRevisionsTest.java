@@ -24,8 +24,8 @@ import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ class SwarmRevisionsTest {
     @BeforeEach
     void start() throws IOException {
         member = new MemoryManagers(host, IpamConfig.defaults(), 4789)
-                .join("m", new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 2377), Role.MANAGER);
+                .join("m", new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377), Role.MANAGER);
         gossip = SwarmGossip.of(member, host);
         node = OverlayNode.start(
                 SwarmSettings.complete(

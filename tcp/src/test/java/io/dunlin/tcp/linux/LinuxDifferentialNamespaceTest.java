@@ -86,7 +86,7 @@ class LinuxDifferentialNamespaceTest {
                 trial.millis.forEach((step, millis) ->
                         shortest.computeIfAbsent(step, _ -> new TreeMap<>()).merge(pairing, millis, Math::min));
             });
-            IO.println(scenario + ": " + shortest);
+            System.out.println(scenario + ": " + shortest);
         } while (++runs < MAX_RUNS && !areComparable(shortest));
         assertThat(areComparable(shortest))
                 .as("%s, in milliseconds: %s", scenario, shortest)

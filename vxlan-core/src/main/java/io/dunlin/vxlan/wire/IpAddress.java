@@ -39,16 +39,29 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
      * @throws IllegalArgumentException if the text is not an IP address
      */
     public static IpAddress parse(String text) {
-        // Stricter than ofLiteral: rejects abbreviated IPv4 literals ("10.1"), leading zeros, which some parsers read
+        // Stricter than the JDK: rejects abbreviated IPv4 literals ("10.1"), leading zeros, which some parsers read
         // as octal (RFC 6943 section 3.1.1), and zones ("fe80::1%eth0").
         if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
             throw notAnAddress(text);
         }
         try {
-            return of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException e) {
+            // The JDK never looks up a string in brackets.
+            return text.contains(":") ? of(InetAddress.getByName("[" + text + "]")) : parseIpv4(text);
+        } catch (UnknownHostException e) {
             throw notAnAddress(text);
         }
+    }
+
+    private static IpAddress parseIpv4(String text) throws UnknownHostException {
+        int bits = 0;
+        for (String part : text.split("\\.", -1)) {
+            int octet = Integer.parseInt(part);
+            if (octet > 255) {
+                throw new UnknownHostException(text);
+            }
+            bits = bits << Byte.SIZE | octet;
+        }
+        return ofIpv4(bits);
     }
 
     private static IllegalArgumentException notAnAddress(String text) {

@@ -4,9 +4,9 @@ import io.dunlin.lb.dns.upstream.StreamMessages;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.PortRedirect;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
@@ -33,7 +33,7 @@ final class DnsProxy implements Closeable {
      * The proxy's listen address. The port is fixed and lies above Linux's ephemeral port range. A fixed port keeps
      * conntrack entries valid across a node restart, which matters for clients that reuse their socket.
      */
-    static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 61_053);
+    static final InetSocketAddress ADDRESS = new InetSocketAddress(IpAddress.parse("127.0.0.12").toInetAddress(), 61_053);
 
     private static final String TABLE = "dunlin-dns";
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);

@@ -2,6 +2,7 @@ package io.dunlin.docker.dns;
 
 import io.dunlin.lb.dns.upstream.StreamMessages;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -24,7 +25,7 @@ import java.util.function.LongSupplier;
  *     DNS proxy
  */
 record EmbeddedResolver(NetworkNamespace namespace, InetAddress source, LongSupplier nanoClock) {
-    static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
+    static final InetSocketAddress ADDRESS = new InetSocketAddress(IpAddress.parse("127.0.0.11").toInetAddress(), 53);
 
     /** The query timeout. Docker tries up to three servers for four seconds each. */
     private static final Duration TIMEOUT = Duration.ofSeconds(13);

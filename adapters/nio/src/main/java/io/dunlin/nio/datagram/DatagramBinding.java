@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * pass the {@link HostFirewall}.
  */
 final class DatagramBinding {
-    private static final InetAddress ANY_IPV4 = InetAddress.ofLiteral("0.0.0.0");
+    private static final InetAddress ANY_IPV4 = IpAddress.parse("0.0.0.0").toInetAddress();
     private static final int MAX_BIND_ATTEMPTS = 16;
 
     private final Routing routing;

@@ -1,6 +1,7 @@
 package io.dunlin.nio.datagram;
 
 import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownPeers {
     private static final int MAX_PEERS = 1024;
-    private static final InetAddress LIMITED_BROADCAST = InetAddress.ofLiteral("255.255.255.255");
+    private static final InetAddress LIMITED_BROADCAST = IpAddress.parse("255.255.255.255").toInetAddress();
 
     /** Ordered from the least to the most recently used. */
     private final LinkedHashMap<InetAddress, Boolean> peers = new LinkedHashMap<>(4, 0.75f, true);

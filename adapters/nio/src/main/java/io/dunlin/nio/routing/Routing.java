@@ -1,6 +1,7 @@
 package io.dunlin.nio.routing;
 
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +19,7 @@ public final class Routing {
         BOTH
     }
 
-    private static final InetAddress IPV4_LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final SocketHost sockets;
     private final SelectorProvider host;

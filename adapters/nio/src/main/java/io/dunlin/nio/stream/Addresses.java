@@ -1,7 +1,7 @@
 package io.dunlin.nio.stream;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
 import java.net.SocketAddress;
@@ -29,7 +29,7 @@ final class Addresses {
             return checked(address, family);
         }
         return StandardProtocolFamily.INET.equals(family)
-                ? new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0)
+                ? new InetSocketAddress(IpAddress.parse("0.0.0.0").toInetAddress(), 0)
                 : new InetSocketAddress(0);
     }
 
@@ -40,7 +40,7 @@ final class Addresses {
             return remote;
         }
         String loopback = remote.getAddress() instanceof Inet4Address ? "127.0.0.1" : "::1";
-        return new InetSocketAddress(InetAddress.ofLiteral(loopback), remote.getPort());
+        return new InetSocketAddress(IpAddress.parse(loopback).toInetAddress(), remote.getPort());
     }
 
     private static InetSocketAddress checked(SocketAddress address, @Nullable ProtocolFamily family) {

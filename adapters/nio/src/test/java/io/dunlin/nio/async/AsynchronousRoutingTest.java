@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.OverlayAsynchronousChannelProvider;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 /** What asynchronous channels do with two networks, and how their handlers use threads. */
 @Timeout(60)
 class AsynchronousRoutingTest {
-    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final AsynchronousChannelProvider jdk = AsynchronousChannelProvider.provider();

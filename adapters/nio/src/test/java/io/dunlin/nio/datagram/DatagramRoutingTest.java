@@ -13,6 +13,7 @@ import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
@@ -46,8 +47,8 @@ import org.junit.jupiter.api.condition.OS;
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DatagramRoutingTest {
-    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-    private static final InetAddress GROUP = InetAddress.ofLiteral("239.255.188.1");
+    private static final InetAddress LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
+    private static final InetAddress GROUP = IpAddress.parse("239.255.188.1").toInetAddress();
     private static final int PORT = 21_860;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -204,7 +205,7 @@ class DatagramRoutingTest {
         InetSocketAddress replyPort = exchange(server, onOverlay, SECOND);
 
         DatagramChannel stranger = open(OverlaySelectorProvider.of(pair.second().socketHost()));
-        send(stranger, "unsolicited", new InetSocketAddress(InetAddress.ofLiteral("fd00::2"), replyPort.getPort()));
+        send(stranger, "unsolicited", new InetSocketAddress(IpAddress.parse("fd00::2").toInetAddress(), replyPort.getPort()));
         send(onOverlay, "solicited", replyPort);
         expect(server, "solicited");
     }
@@ -250,7 +251,7 @@ class DatagramRoutingTest {
 
     @Test
     void aDatagramFromTheHostWithAnOverlaySourceAddressIsDropped() throws IOException {
-        InetAddress claimed = InetAddress.ofLiteral("127.0.188.77");
+        InetAddress claimed = IpAddress.parse("127.0.188.77").toInetAddress();
         DatagramChannel server =
                 open(provider(HostAccess.except(claimed::equals))).bind(null);
         DatagramChannel impostor = open(SelectorProvider.provider()).bind(new InetSocketAddress(claimed, 0));
@@ -273,7 +274,7 @@ class DatagramRoutingTest {
         opened.add(server);
         server.bind(null);
         DatagramChannel client = open(OverlaySelectorProvider.of(pair.second().socketHost()));
-        assertRefused(client, at(InetAddress.ofLiteral("fd00::2"), server));
+        assertRefused(client, at(IpAddress.parse("fd00::2").toInetAddress(), server));
         exchange(client, server, FIRST);
     }
 

@@ -44,9 +44,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class OverlayMulticastTest {
-    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
     private static final int PORT = 20_620;
-    private static final InetSocketAddress GROUP = new InetSocketAddress(InetAddress.ofLiteral("239.255.206.20"), PORT);
+    private static final InetSocketAddress GROUP = new InetSocketAddress(IpAddress.parse("239.255.206.20").toInetAddress(), PORT);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private EndpointPair pair;
@@ -97,7 +97,7 @@ class OverlayMulticastTest {
     @ParameterizedTest
     @CsvSource({"239.255.206.20, 10.0.0.2", "224.0.0.251, 10.0.0.2", "ff05::206, fd00::2", "ff02::206, fd00::2"})
     void theOverlayIsTheDefaultInterfaceAndMembersCanReply(String address, String source) throws IOException {
-        var group = new InetSocketAddress(InetAddress.ofLiteral(address), PORT);
+        var group = new InetSocketAddress(IpAddress.parse(address).toInetAddress(), PORT);
         DatagramChannel own = member(first, group);
         DatagramChannel other = member(second, group);
         DatagramChannel sender = open(first);
@@ -106,7 +106,7 @@ class OverlayMulticastTest {
             send(sender, text, group);
             expect(own, text);
             InetSocketAddress from = expect(other, text);
-            assertThat(from.getAddress()).isEqualTo(InetAddress.ofLiteral(source));
+            assertThat(from.getAddress()).isEqualTo(IpAddress.parse(source).toInetAddress());
             send(other, "reply", from);
             expect(sender, "reply");
         }
@@ -151,7 +151,7 @@ class OverlayMulticastTest {
     @ParameterizedTest
     @CsvSource({"10.0.0.255", "255.255.255.255"})
     void aBroadcastNeedsTheOptionAndReachesEveryEndpoint(String address) throws IOException {
-        var all = new InetSocketAddress(InetAddress.ofLiteral(address), PORT);
+        var all = new InetSocketAddress(IpAddress.parse(address).toInetAddress(), PORT);
         DatagramChannel own = open(first).bind(new InetSocketAddress(PORT));
         DatagramChannel other = open(second).bind(all);
         DatagramChannel sender = open(first);
@@ -178,7 +178,7 @@ class OverlayMulticastTest {
     void joiningTooManyGroupsOrOnAClosedEndpointFailsWithTheReason() throws IOException {
         DatagramChannel member = open(second);
         for (int i = 0; i < 256; i++) {
-            member.socket().joinGroup(new InetSocketAddress(InetAddress.ofLiteral("239.206.0." + i), 0), null);
+            member.socket().joinGroup(new InetSocketAddress(IpAddress.parse("239.206.0." + i).toInetAddress(), 0), null);
         }
         assertThatThrownBy(() -> member.socket().joinGroup(GROUP, null))
                 .isInstanceOf(SocketException.class)
@@ -203,7 +203,7 @@ class OverlayMulticastTest {
             assertThat(member.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(1);
             member.leaveGroup(GROUP.getAddress());
             sender.send(new byte[] {2}, GROUP);
-            sender.send(new byte[] {3}, new InetSocketAddress(InetAddress.ofLiteral("10.0.0.255"), PORT));
+            sender.send(new byte[] {3}, new InetSocketAddress(IpAddress.parse("10.0.0.255").toInetAddress(), PORT));
             assertThat(member.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(3);
             assertThat(sender.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(3);
         }

@@ -7,6 +7,7 @@ import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.OverlayAsynchronousChannelProvider;
 import io.dunlin.nio.differential.AsynchronousScenario.Host;
 import io.dunlin.node.Endpoint;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -33,7 +34,7 @@ class AsynchronousChannelsDifferentialTest {
     })
     void asynchronousChannelsAndGroupsBehaveLikeThoseOfTheJdk(
             boolean hasHost, String jdkAddress, String from, String to, long seedOffset) throws IOException {
-        InetAddress loopback = InetAddress.ofLiteral(jdkAddress);
+        InetAddress loopback = IpAddress.parse(jdkAddress).toInetAddress();
         assumeTrue(NetworkInterface.getByInetAddress(loopback) != null, "this host does not have " + jdkAddress);
         var jdk = new Host(AsynchronousChannelProvider.provider(), loopback);
         try (var pair = new EndpointPair("127.0.188.2")) {
@@ -62,7 +63,7 @@ class AsynchronousChannelsDifferentialTest {
                 hasHost
                         ? OverlayAsynchronousChannelProvider.of(endpoint.socketHost(), EndpointPair.HOST_ACCESS)
                         : OverlayAsynchronousChannelProvider.of(endpoint.socketHost()),
-                InetAddress.ofLiteral(address));
+                IpAddress.parse(address).toInetAddress());
     }
 
     private static void run(Host client, Host server, long seed, Transcript transcript) throws Exception {

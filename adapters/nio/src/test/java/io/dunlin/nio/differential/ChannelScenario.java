@@ -5,6 +5,7 @@ import static java.nio.channels.SelectionKey.OP_ACCEPT;
 import static java.nio.channels.SelectionKey.OP_CONNECT;
 import static java.nio.channels.SelectionKey.OP_READ;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChannelScenario implements SelectorOperations.Model, AutoCloseable {
     /** An address that no host of the test has (RFC 5737). It is only ever passed to {@code bind}. */
-    private static final InetAddress FOREIGN = InetAddress.ofLiteral("203.0.113.9");
+    private static final InetAddress FOREIGN = IpAddress.parse("203.0.113.9").toInetAddress();
 
     /** An implementation of channels: one host that connects, and one that listens. */
     record Hosts(

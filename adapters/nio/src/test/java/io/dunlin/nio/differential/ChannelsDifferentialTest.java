@@ -8,6 +8,7 @@ import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.differential.ChannelScenario.Hosts;
 import io.dunlin.node.Endpoint;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -53,14 +54,14 @@ class ChannelsDifferentialTest {
     })
     void channelsAndSelectorsBehaveLikeThoseOfTheJdk(
             boolean hasHost, String jdkAddress, String from, String to, long seedOffset) throws IOException {
-        InetAddress loopback = InetAddress.ofLiteral(jdkAddress);
+        InetAddress loopback = IpAddress.parse(jdkAddress).toInetAddress();
         assumeTrue(NetworkInterface.getByInetAddress(loopback) != null, "this host does not have " + jdkAddress);
         var jdk = new Hosts(SelectorProvider.provider(), loopback, SelectorProvider.provider(), loopback);
         var overlay = new Hosts(
                 provider(from.equals(to) ? server : client, hasHost),
-                InetAddress.ofLiteral(from),
+                IpAddress.parse(from).toInetAddress(),
                 provider(server, hasHost),
-                InetAddress.ofLiteral(to));
+                IpAddress.parse(to).toInetAddress());
 
         List<String> all = SeededComparison.compare(10, seedOffset, scenario(jdk), scenario(overlay));
         assertThat(all)

@@ -7,6 +7,7 @@ import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.differential.DatagramScenario.Host;
 import io.dunlin.node.Endpoint;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -37,7 +38,7 @@ class DatagramsDifferentialTest {
     })
     void datagramChannelsAndTheirSocketsBehaveLikeThoseOfTheJdk(
             boolean hasHost, String first, String second, long seedOffset) throws IOException {
-        InetAddress loopback = InetAddress.ofLiteral("::1");
+        InetAddress loopback = IpAddress.parse("::1").toInetAddress();
         assumeTrue(NetworkInterface.getByInetAddress(loopback) != null, "this host does not have ::1");
         List<Host> jdk = List.of(
                 new Host(SelectorProvider.provider(), loopback), new Host(SelectorProvider.provider(), loopback));
@@ -68,7 +69,7 @@ class DatagramsDifferentialTest {
                 hasHost
                         ? OverlaySelectorProvider.of(endpoint.socketHost(), EndpointPair.HOST_ACCESS)
                         : OverlaySelectorProvider.of(endpoint.socketHost()),
-                InetAddress.ofLiteral(address));
+                IpAddress.parse(address).toInetAddress());
     }
 
     private static void run(List<Host> hosts, long seed, Transcript transcript) throws IOException {

@@ -6,8 +6,8 @@ import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.differential.MulticastScenario.Host;
 import io.dunlin.node.NetworkOptions;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
@@ -23,8 +23,8 @@ class MulticastDifferentialTest {
     @Test
     void membershipsAndBroadcastsBehaveLikeThoseOfTheJdk() throws IOException {
         List<Host> jdk = List.of(
-                new Host(SelectorProvider.provider(), InetAddress.ofLiteral("127.0.206.2")),
-                new Host(SelectorProvider.provider(), InetAddress.ofLiteral("127.0.206.3")));
+                new Host(SelectorProvider.provider(), IpAddress.parse("127.0.206.2").toInetAddress()),
+                new Host(SelectorProvider.provider(), IpAddress.parse("127.0.206.3").toInetAddress()));
         try (var pair = new EndpointPair("127.0.206.1", NetworkOptions.DEFAULT.multicast())) {
             List<Host> overlay = List.of(
                     new Host(OverlaySelectorProvider.of(pair.first().socketHost()), EndpointPair.FIRST),
@@ -49,9 +49,9 @@ class MulticastDifferentialTest {
 
     private static void run(List<Host> hosts, String broadcast, long seed, Transcript transcript) throws IOException {
         // For a provider without host access, any interface stands for the overlay.
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.ofLiteral("127.0.0.1"));
+        NetworkInterface loopback = NetworkInterface.getByInetAddress(IpAddress.parse("127.0.0.1").toInetAddress());
         try (var scenario =
-                new MulticastScenario(hosts, InetAddress.ofLiteral(broadcast), loopback, seed, transcript)) {
+                new MulticastScenario(hosts, IpAddress.parse(broadcast).toInetAddress(), loopback, seed, transcript)) {
             scenario.run(STEPS);
         }
     }

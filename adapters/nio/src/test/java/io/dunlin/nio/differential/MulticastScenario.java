@@ -6,6 +6,7 @@ import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
 import static java.net.StandardSocketOptions.SO_BROADCAST;
 import static java.net.StandardSocketOptions.SO_REUSEADDR;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,11 +28,11 @@ import java.util.Random;
 final class MulticastScenario implements AutoCloseable {
     private static final int PORT = 20_610;
     private static final int BARRIER_PORT = 20_611;
-    private static final InetAddress WILDCARD = InetAddress.ofLiteral("0.0.0.0");
-    private static final InetAddress BARRIER = InetAddress.ofLiteral("239.255.206.9");
+    private static final InetAddress WILDCARD = IpAddress.parse("0.0.0.0").toInetAddress();
+    private static final InetAddress BARRIER = IpAddress.parse("239.255.206.9").toInetAddress();
     private static final List<InetAddress> GROUPS =
-            List.of(InetAddress.ofLiteral("239.255.206.1"), InetAddress.ofLiteral("239.255.206.2"));
-    private static final List<InetAddress> OTHER_ADDRESSES = List.of(WILDCARD, InetAddress.ofLiteral("ff05::206"));
+            List.of(IpAddress.parse("239.255.206.1").toInetAddress(), IpAddress.parse("239.255.206.2").toInetAddress());
+    private static final List<InetAddress> OTHER_ADDRESSES = List.of(WILDCARD, IpAddress.parse("ff05::206").toInetAddress());
     private static final List<Integer> SIZES = List.of(0, 100, 5000);
 
     record Host(SelectorProvider provider, InetAddress address) {}

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.stream.TwoWorkloads.Pair;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
@@ -50,7 +50,7 @@ class ChannelTransferTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "fd00:1::3", "127.0.161.9"})
     void gatheredBuffersOfEveryKindArriveIntactBeforeTheEndOfTheStream(String address) throws Exception {
-        Pair pair = workloads.connect(InetAddress.ofLiteral(address));
+        Pair pair = workloads.connect(IpAddress.parse(address).toInetAddress());
         byte[] data = randomBytes(6_000_001);
         ByteBuffer[] sources = {
             ByteBuffer.wrap(data, 0, 1_000_003).slice().asReadOnlyBuffer(),
@@ -83,13 +83,13 @@ class ChannelTransferTest {
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9"})
     void anInterruptOrACloseEndsABlockedRead(String address) throws IOException {
         for (Thread.Builder threads : List.of(Thread.ofPlatform().daemon(), Thread.ofVirtual())) {
-            Pair pair = workloads.connect(InetAddress.ofLiteral(address));
+            Pair pair = workloads.connect(IpAddress.parse(address).toInetAddress());
             var interrupted = Background.start(threads, () -> pair.client().read(ByteBuffer.allocate(1)));
             interrupted.blocked().thread().interrupt();
             assertThatThrownBy(interrupted.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
             assertThat(pair.client().isOpen()).isFalse();
 
-            Pair other = workloads.connect(InetAddress.ofLiteral(address));
+            Pair other = workloads.connect(IpAddress.parse(address).toInetAddress());
             var closed = Background.start(threads, () -> other.client().read(ByteBuffer.allocate(1)))
                     .blocked();
             other.client().close();
@@ -100,7 +100,7 @@ class ChannelTransferTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9"})
     void theAdaptorsTimeOutAndStayUsable(String address) throws IOException {
-        ServerSocketChannel listener = workloads.listen(InetAddress.ofLiteral(address));
+        ServerSocketChannel listener = workloads.listen(IpAddress.parse(address).toInetAddress());
         listener.socket().setSoTimeout(20);
         assertThatThrownBy(listener.socket()::accept).isInstanceOf(SocketTimeoutException.class);
         Socket client = workloads.own(workloads.app.openSocketChannel()).socket();
@@ -116,7 +116,7 @@ class ChannelTransferTest {
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9", "0.0.0.0"})
     void anInterruptClosesAListenerThatIsAccepting(String address) throws IOException {
         for (Thread.Builder threads : List.of(Thread.ofPlatform().daemon(), Thread.ofVirtual())) {
-            ServerSocketChannel listener = workloads.listen(InetAddress.ofLiteral(address));
+            ServerSocketChannel listener = workloads.listen(IpAddress.parse(address).toInetAddress());
             var accepting = Background.start(threads, listener::accept);
             accepting.blocked().thread().interrupt();
             assertThatThrownBy(accepting.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
@@ -127,7 +127,7 @@ class ChannelTransferTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9"})
     void closingWithUnreadDataResetsTheConnectionWithoutEndingTheStream(String address) throws IOException {
-        Pair pair = workloads.connect(InetAddress.ofLiteral(address));
+        Pair pair = workloads.connect(IpAddress.parse(address).toInetAddress());
         pair.client().write(ByteBuffer.allocate(2));
         pair.server().read(ByteBuffer.allocate(1));
         pair.server().close();

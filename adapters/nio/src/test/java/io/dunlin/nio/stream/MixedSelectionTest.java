@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.nio.stream.TwoWorkloads.Pair;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
@@ -79,7 +79,7 @@ class MixedSelectionTest {
         SocketChannel client = workloads.own(workloads.app.openSocketChannel());
         SelectionKey key = client.configureBlocking(false).register(selector, OP_CONNECT | OP_WRITE);
         var selecting = Background.<Integer>start(selector::select).blocked();
-        client.connect(workloads.listen(InetAddress.ofLiteral(address)).getLocalAddress());
+        client.connect(workloads.listen(IpAddress.parse(address).toInetAddress()).getLocalAddress());
         assertThat(selecting.result().get()).isOne();
         assertThat(client.finishConnect()).isTrue();
         selector.selectedKeys().clear();
@@ -142,7 +142,7 @@ class MixedSelectionTest {
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9"})
     void noWakeupIsLostBetweenTwoSelectingThreads(String address) throws Exception {
         Pair pair = workloads.connect(WEB);
-        Pair idle = workloads.connect(InetAddress.ofLiteral(address));
+        Pair idle = workloads.connect(IpAddress.parse(address).toInetAddress());
         var echoing = Background.start(() -> bounce(pair.server(), idle.server()));
         pair.client().write(ByteBuffer.allocate(1));
         assertThat(bounce(pair.client(), idle.client())).as("empty selections").isZero();

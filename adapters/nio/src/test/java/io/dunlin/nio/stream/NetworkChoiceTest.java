@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -107,7 +108,7 @@ class NetworkChoiceTest {
         for (InetAddress address : List.of(WEB, HOST)) {
             ServerSocketChannel listener = workloads.listen(address);
             SocketChannel client = client().setOption(StandardSocketOptions.TCP_NODELAY, true);
-            client.bind(new InetSocketAddress(InetAddress.ofLiteral(bound), 0));
+            client.bind(new InetSocketAddress(IpAddress.parse(bound).toInetAddress(), 0));
             client.setOption(StandardSocketOptions.SO_LINGER, 7);
             int port = client.socket().getLocalPort();
             client.connect(listener.getLocalAddress());
@@ -124,7 +125,7 @@ class NetworkChoiceTest {
         SelectorProvider provider =
                 OverlaySelectorProvider.of(workloads.appEndpoint.socketHost(), HostAccess.except(HOST::equals));
         SocketChannel boundOnHost = workloads.own(provider.openSocketChannel());
-        boundOnHost.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.161.8"), 0));
+        boundOnHost.bind(new InetSocketAddress(IpAddress.parse("127.0.161.8").toInetAddress(), 0));
         assertThatThrownBy(() -> boundOnHost.connect(trap)).isInstanceOf(BindException.class);
         workloads.appEndpoint.close();
         assertThatThrownBy(() -> provider.openSocketChannel().connect(trap)).isInstanceOf(SocketException.class);
@@ -152,7 +153,7 @@ class NetworkChoiceTest {
         Selector selector = workloads.own(workloads.app.openSelector());
         SocketChannel client = client();
         client.configureBlocking(false).register(selector, OP_CONNECT);
-        client.connect(new InetSocketAddress(InetAddress.ofLiteral("10.0.0.99"), 80));
+        client.connect(new InetSocketAddress(IpAddress.parse("10.0.0.99").toInetAddress(), 80));
         assertThat(selector.select()).isOne();
         assertThatThrownBy(client::finishConnect).isInstanceOf(NoRouteToHostException.class);
         assertThat(client.isOpen()).isFalse();

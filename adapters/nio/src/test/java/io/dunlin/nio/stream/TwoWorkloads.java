@@ -8,6 +8,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,10 +23,10 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  * The endpoints {@code app} and {@code web} on one node, with providers that can also reach the host.
  */
 final class TwoWorkloads implements AutoCloseable {
-    static final InetAddress APP = InetAddress.ofLiteral("10.0.0.2");
-    static final InetAddress WEB = InetAddress.ofLiteral("10.0.0.3");
-    static final InetAddress WEB6 = InetAddress.ofLiteral("fd00:1::3");
-    static final InetAddress HOST = InetAddress.ofLiteral("127.0.161.9");
+    static final InetAddress APP = IpAddress.parse("10.0.0.2").toInetAddress();
+    static final InetAddress WEB = IpAddress.parse("10.0.0.3").toInetAddress();
+    static final InetAddress WEB6 = IpAddress.parse("fd00:1::3").toInetAddress();
+    static final InetAddress HOST = IpAddress.parse("127.0.161.9").toInetAddress();
     static final HostAccess ACCESS = HostAccess.except(TwoWorkloads::isOverlay);
 
     /** The two ends of a connection, in blocking mode. */

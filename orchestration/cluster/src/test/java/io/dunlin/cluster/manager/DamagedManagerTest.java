@@ -8,8 +8,8 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,7 +154,7 @@ class DamagedManagerTest {
     @Test
     void aRestoreThatFailsLeavesNoFiles() throws IOException {
         Backup backup = first.requireManager().backup();
-        try (var _ = new ServerSocket(LocalHosts.PORT, 1, InetAddress.ofLiteral(hosts.at(2)))) {
+        try (var _ = new ServerSocket(LocalHosts.PORT, 1, Address.parse(hosts.at(2)).toInetAddress())) {
             assertThatThrownBy(() -> Memberships.restore(hosts.setup("other", 2), hosts.at(2), backup))
                     .hasMessageContaining("cannot listen");
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ class DialBackTest {
     @Test
     void onlyANodeThatIsReachedAtItsAdvertisedAddressJoinsAsAManager(@TempDir Path directory) throws IOException {
         try (var hosts = new LocalHosts(directory, "127.78.43");
-                var stranger = new ServerSocket(LocalHosts.PORT, 1, InetAddress.ofLiteral(hosts.at(4)))) {
+                var stranger = new ServerSocket(LocalHosts.PORT, 1, Address.parse(hosts.at(4)).toInetAddress())) {
             Membership first = hosts.init("first", 1);
             JoinToken token = first.requireManager().token(Role.MANAGER);
 

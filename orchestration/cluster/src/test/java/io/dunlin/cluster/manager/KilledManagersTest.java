@@ -7,8 +7,8 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.ipam.Address;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -85,7 +85,7 @@ class KilledManagersTest {
         // The client has a manager certificate, so it may send any command, but it never votes.
         JoinClient.Member member = JoinClient.join(
                 JoinToken.parse(token),
-                new InetSocketAddress(InetAddress.ofLiteral(ADDRESSES.getLast()), ManagerProgram.PORT),
+                new InetSocketAddress(Address.parse(ADDRESSES.getLast()).toInetAddress(), ManagerProgram.PORT),
                 "client",
                 Keys.generate(new SecureRandom()),
                 Clock.systemUTC());

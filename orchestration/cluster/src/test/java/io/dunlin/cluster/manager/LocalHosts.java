@@ -1,9 +1,9 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -39,7 +39,7 @@ final class LocalHosts implements AutoCloseable {
         return new Membership.Setup(
                 name,
                 directory.resolve(name),
-                new InetSocketAddress(InetAddress.ofLiteral(at(hostNumber)), PORT),
+                new InetSocketAddress(Address.parse(at(hostNumber)).toInetAddress(), PORT),
                 host,
                 Duration.ofMinutes(1));
     }

@@ -4,10 +4,10 @@ import static io.dunlin.testkit.Await.await;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class ManagerProgram {
         var setup = new Membership.Setup(
                 args[1],
                 directory,
-                new InetSocketAddress(InetAddress.ofLiteral(args[1]), PORT),
+                new InetSocketAddress(Address.parse(args[1]).toInetAddress(), PORT),
                 Host.of(Clock.systemUTC(), new SecureRandom()),
                 Duration.ofMinutes(1));
         Membership node = start(setup, args);
@@ -53,7 +53,7 @@ final class ManagerProgram {
         if (args.length == 2) {
             return Memberships.init(setup, args[1], IpamConfig.defaults(), 4789);
         }
-        var other = new InetSocketAddress(InetAddress.ofLiteral(args[3]), PORT);
+        var other = new InetSocketAddress(Address.parse(args[3]).toInetAddress(), PORT);
         return Memberships.join(setup, args[1], JoinToken.parse(args[2]), List.of(other));
     }
 }

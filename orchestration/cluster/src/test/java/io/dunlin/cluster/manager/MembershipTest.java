@@ -11,8 +11,8 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ class MembershipTest {
         Membership again = resume("second", 4);
         resume("third", 5);
         await(() -> again.find(third.node())
-                .equals(Optional.of(new InetSocketAddress(InetAddress.ofLiteral(hosts.at(5)), LocalHosts.PORT))));
+                .equals(Optional.of(new InetSocketAddress(Address.parse(hosts.at(5)).toInetAddress(), LocalHosts.PORT))));
         first.close();
         assertThat(again.change(new Command.CreateNetwork(NetworkEntry.of("a", "backend"))))
                 .isEqualTo(Outcome.DONE);

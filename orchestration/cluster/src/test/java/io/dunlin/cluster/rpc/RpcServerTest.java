@@ -3,8 +3,8 @@ package io.dunlin.cluster.rpc;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.ipam.Address;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -59,11 +59,11 @@ class RpcServerTest {
             }
         };
         var sockets = new ArrayList<Socket>();
-        var anyPort = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+        var anyPort = new InetSocketAddress(Address.parse("127.0.0.1").toInetAddress(), 0);
         try (RpcServer server = RpcServer.open(anyPort, Assertions::fail, Assertions::fail, tunnels)) {
             InetSocketAddress address = server.address();
             for (int i = 0; i <= RpcServer.MAX_UNAUTHENTICATED; i++) {
-                var source = InetAddress.ofLiteral(i == 0 ? "127.0.0.2" : "127.0.0.3");
+                var source = Address.parse(i == 0 ? "127.0.0.2" : "127.0.0.3").toInetAddress();
                 sockets.add(new Socket(address.getAddress(), address.getPort(), source, 0));
             }
             sockets.get(1).setSoTimeout(5000);

@@ -2,7 +2,7 @@ package io.dunlin.cluster.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
+import io.dunlin.ipam.Address;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +10,7 @@ class UnauthenticatedConnectionsTest {
     private final UnauthenticatedConnections<String> connections = new UnauthenticatedConnections<>(2);
 
     private Optional<String> add(String address) {
-        return connections.add(address, InetAddress.ofLiteral(address));
+        return connections.add(address, Address.parse(address).toInetAddress());
     }
 
     @Test
