@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * different thread. Several members can run in one JVM.
  */
 public final class Gossip implements AutoCloseable {
-    private static final PrintableLog LOG = PrintableLog.of(Gossip.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(Gossip.class);
 
     /**
      * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other

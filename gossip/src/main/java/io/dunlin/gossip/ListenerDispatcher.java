@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * dropped messages.
  */
 final class ListenerDispatcher implements Observer {
-    private static final PrintableLog LOG = PrintableLog.of(Gossip.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(ListenerDispatcher.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;

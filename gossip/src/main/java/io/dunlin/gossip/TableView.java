@@ -20,7 +20,7 @@ import org.pcollections.TreePSet;
  * row (17 nodes for 100,000 rows), and earlier snapshots are unaffected.
  */
 final class TableView {
-    private static final PrintableLog LOG = PrintableLog.of(TableView.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(TableView.class);
 
     private final String name;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();

@@ -1,7 +1,6 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.services.ClientPorts;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Vni;
@@ -15,6 +14,8 @@ import java.util.Set;
 
 /** Passes the policies of a network's local endpoints to the data path when they change. Guarded by the node's lock. */
 final class EndpointGuards {
+    private static final PrintableLog LOG = PrintableLog.of(EndpointGuards.class);
+
     private final NodeContext node;
     private final Vni vni;
 

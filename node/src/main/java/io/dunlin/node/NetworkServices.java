@@ -1,7 +1,6 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
@@ -35,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * one once the partition heals.
  */
 public final class NetworkServices {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkServices.class);
+
     private final NodeContext node;
     private final OverlayNetwork network;
     private final LocalBackends backends;

@@ -1,10 +1,9 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
@@ -42,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * NAT traversal. Each runs on its own thread. Thread-safe.
  */
 final class NodeCluster {
+    private static final PrintableLog LOG = PrintableLog.of(NodeCluster.class);
+
     private final NodeContext context;
     private final ShutdownSequence shutdown;
     private final @Nullable Managers managers;

@@ -1,8 +1,7 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.PEERS;
-
 import io.dunlin.gossip.Member;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.peers.LostPeers;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -16,6 +15,8 @@ import java.util.Set;
 
 /** Adapts a node to {@link LostPeers}: exposes its members, endpoints and socket stacks. Thread-safe. */
 final class NodeLostPeersAdapter implements LostPeers.Node {
+    private static final PrintableLog LOG = PrintableLog.of(NodeLostPeersAdapter.class);
+
     private final NodeContext node;
     private final NodeNetworks networks;
     private final NodeTraversal traversal;
@@ -81,7 +82,7 @@ final class NodeLostPeersAdapter implements LostPeers.Node {
     public void reset(Vni vni, Set<IpAddress> peers) {
         int count = networks.sockets().reset(endpoints(vni), peers);
         if (count > 0) {
-            PEERS.info(
+            LOG.info(
                     "node {}: reset {} connection(s) to {}, whose process or endpoint has ended",
                     node.name(),
                     count,

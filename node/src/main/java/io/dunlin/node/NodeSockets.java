@@ -1,7 +1,6 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketHost;
@@ -23,6 +22,8 @@ import java.util.function.Consumer;
  * drain.
  */
 final class NodeSockets {
+    private static final PrintableLog LOG = PrintableLog.of(NodeSockets.class);
+
     private final String node;
     private final Duration drainTimeout;
     private final SocketHosts hosts;

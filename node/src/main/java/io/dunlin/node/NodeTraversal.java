@@ -1,10 +1,9 @@
 package io.dunlin.node;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
@@ -37,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; gossip may call it before {@link #onGossipStarted}.
  */
 final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
+    private static final PrintableLog LOG = PrintableLog.of(NodeTraversal.class);
+
     private final NodeContext context;
     private final NodeOptions options;
     private final @Nullable Managers managers;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Detours {
-    private static final PrintableLog LOG = PrintableLog.of(Detours.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(Detours.class);
 
     private static final int NEW_CANDIDATES = 3;
     private static final int MAX_SEARCHES = 64;

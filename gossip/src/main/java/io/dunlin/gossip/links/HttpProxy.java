@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #toString} nor any error message contains the credentials.
  */
 public final class HttpProxy {
-    private static final PrintableLog LOG = PrintableLog.of(HttpProxy.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(HttpProxy.class);
     private static final int DEFAULT_PORT = 80;
     private static final String EXPECTED = "expected http://[USER:PASSWORD@]HOST[:PORT]";
 

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class LinkServer {
-    private static final PrintableLog LOG = PrintableLog.of(LinkServer.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(LinkServer.class);
     private static final int MANAGER_CONNECT_MILLIS = 1500;
 
     private final EventLoop loop;

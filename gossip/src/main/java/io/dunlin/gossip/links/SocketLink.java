@@ -30,7 +30,7 @@ final class SocketLink implements Link {
     /** The kinds of connection, indexed by their code in the handshake. */
     static final List<Kind> KINDS = List.of(Kind.TCP, Kind.TLS, Kind.PROXY);
 
-    private static final PrintableLog LOG = PrintableLog.of(Links.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(SocketLink.class);
     private static final long UNAUTHENTICATED_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -20,9 +20,9 @@ public final class PrintableLog {
         this.log = log;
     }
 
-    /** Returns a logger with the given SLF4J logger name. */
-    public static PrintableLog of(String name) {
-        return new PrintableLog(LoggerFactory.getLogger(name));
+    /** Returns a logger that is named after the class that logs. */
+    public static PrintableLog of(Class<?> owner) {
+        return new PrintableLog(LoggerFactory.getLogger(owner));
     }
 
     public void error(String message, @Nullable Object... values) {

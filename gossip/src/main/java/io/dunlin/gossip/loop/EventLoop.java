@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
  * Methods are thread-safe unless they say otherwise.
  */
 public final class EventLoop implements Executor {
-    private static final PrintableLog LOG = PrintableLog.of(EventLoop.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(EventLoop.class);
 
     /** Keeps a stream of tasks from starving the channels and timers. */
     public static final int MAX_TASKS_PER_ITERATION = 64;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class HomeNodes {
-    private static final PrintableLog LOG = PrintableLog.of(HomeNodes.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(HomeNodes.class);
 
     private static final int WANTED = 2;
     private static final int MAX_FORMER = 4;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * An ordinary member that has failed the check repeats it, so that the report ends when the ports are opened.
  */
 final class ReachabilityChecks {
-    private static final PrintableLog LOG = PrintableLog.of(ReachabilityChecks.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(ReachabilityChecks.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_CHECKERS = 3;
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The methods of {@link Routing} are thread-safe. All others are confined to the protocol thread.
  */
 public final class Router implements Routing, Transport, ProtocolHooks {
-    private static final PrintableLog LOG = PrintableLog.of(Router.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(Router.class);
 
     private final RoutingOptions options;
     private final LinkNetwork network;

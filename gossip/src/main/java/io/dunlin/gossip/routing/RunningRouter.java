@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of a {@link Router} that need the member's addresses, and the dispatch of link messages to them. */
 final class RunningRouter {
-    private static final PrintableLog LOG = PrintableLog.of(RunningRouter.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(RunningRouter.class);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Long enough for three SYN segments, and short enough that a dial does not outlast an outage by much. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Links over the host's sockets. */
 public final class SocketLinks implements LinkNetwork {
-    private static final PrintableLog LOG = PrintableLog.of(SocketLinks.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(SocketLinks.class);
 
     private final Links.Identity identity;
     private final LinkSettings settings;

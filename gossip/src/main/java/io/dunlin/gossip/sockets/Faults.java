@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * loop.
  */
 final class Faults {
-    private static final PrintableLog LOG = PrintableLog.of(SocketTransport.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(Faults.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TransportCounters counters;

@@ -33,7 +33,7 @@ public final class SocketTransport implements Transport {
 
     static final int MAX_OUTBOUND_CALLS = 128;
 
-    private static final PrintableLog LOG = PrintableLog.of(SocketTransport.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(SocketTransport.class);
 
     private final EventLoop loop;
     private final InetSocketAddress listen;

@@ -1,8 +1,7 @@
 package io.dunlin.node.addresses;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.addresses.AddressLedger.Allocation;
 import io.dunlin.node.addresses.AddressLedger.AllocationResult;
@@ -34,6 +33,8 @@ import java.util.function.Predicate;
  * starting with the endpoint that has been absent the longest.
  */
 final class AddressAllocator {
+    private static final PrintableLog LOG = PrintableLog.of(AddressAllocator.class);
+
     /**
      * The interval between audits, which compare the allocated addresses with the addresses announced through gossip.
      */

@@ -1,7 +1,6 @@
 package io.dunlin.node.addresses;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.addresses.AddressAllocator.Sender;
 import io.dunlin.node.addresses.AddressMessage.Attempt;
 import io.dunlin.node.addresses.AddressMessage.Content;
@@ -21,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * response arrives. Confined to the thread of {@link AddressProtocol}.
  */
 final class AddressRequests {
+    private static final PrintableLog LOG = PrintableLog.of(AddressRequests.class);
+
     static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 

@@ -1,7 +1,6 @@
 package io.dunlin.node.addresses;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;
@@ -43,6 +42,7 @@ import java.util.function.LongSupplier;
  * interface to it.
  */
 public final class GossipedAddresses implements AddressAuthority {
+    private static final PrintableLog LOG = PrintableLog.of(GossipedAddresses.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** How long shutdown waits for a pending write of the state file. */

@@ -1,8 +1,7 @@
 package io.dunlin.node.addresses;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
@@ -35,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * definition determines the owner.
  */
 final class NetworkDefinitions {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkDefinitions.class);
+
     private final String self;
     private final AddressLedger ledger;
     private final AddressCluster cluster;

@@ -1,7 +1,6 @@
 package io.dunlin.node.background;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,6 +15,8 @@ import java.util.function.LongSupplier;
  * out of memory while formatting a failure, the failure is counted under {@value #OVERFLOW_KEY}.
  */
 public final class ErrorLog {
+    private static final PrintableLog LOG = PrintableLog.of(ErrorLog.class);
+
     /**
      * The maximum number of distinct failures to track. This limit is normally reached only if an error message
      * contains a variable value, which makes each occurrence look like a new failure.

@@ -1,7 +1,6 @@
 package io.dunlin.node.background;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.vxlan.io.FileOwner;
 import java.nio.file.Path;
 
@@ -10,6 +9,8 @@ import java.nio.file.Path;
  * may simply have run as that user before. The next write changes the file's owner to the current user.
  */
 public final class FileWarning {
+    private static final PrintableLog LOG = PrintableLog.of(FileWarning.class);
+
     private FileWarning() {}
 
     /**

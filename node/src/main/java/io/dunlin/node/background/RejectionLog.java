@@ -1,8 +1,7 @@
 package io.dunlin.node.background;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats;
 import java.util.EnumMap;
@@ -16,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * combination of node and reason. Guarded by the node's lock.
  */
 public final class RejectionLog {
+    private static final PrintableLog LOG = PrintableLog.of(RejectionLog.class);
+
     private final String self;
     private final Map<ClusterStats.Refusal, Long> counts = new EnumMap<>(ClusterStats.Refusal.class);
     private final LogOnce warned = new LogOnce();

@@ -1,7 +1,6 @@
 package io.dunlin.node.background;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
  * <p>Other exceptions are the loop's own business: they end the thread, as does an interrupt during the pause.
  */
 public final class RestartingLoop implements Runnable {
+    private static final PrintableLog LOG = PrintableLog.of(RestartingLoop.class);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Runnable loop;

@@ -1,8 +1,7 @@
 package io.dunlin.node.keys;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.AssociationTable;
@@ -50,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * all live nodes. Gossip members that are not nodes are not involved.
  */
 public final class ClusterKeys {
+    private static final PrintableLog LOG = PrintableLog.of(ClusterKeys.class);
+
     /**
      * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
      * the clock was adjusted or the machine may have been restored from a snapshot.

@@ -1,14 +1,15 @@
 package io.dunlin.node.keys;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.rotation.RotationWarmUp;
 import io.dunlin.node.NodeConfig;
 import java.security.SecureRandom;
 
 /** Runs the {@link RotationWarmUp} on a short-lived thread, while the node opens its sockets and joins the cluster. */
 public final class KeyWarmUp {
+    private static final PrintableLog LOG = PrintableLog.of(KeyWarmUp.class);
+
     private KeyWarmUp() {}
 
     /**

@@ -1,7 +1,6 @@
 package io.dunlin.node.keys;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
@@ -21,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * node's lock.
  */
 public final class NodeEncryption {
+    private static final PrintableLog LOG = PrintableLog.of(NodeEncryption.class);
+
     private final String node;
     private final NodeConfig.Engine choice;
     private final DataPaths dataPaths;

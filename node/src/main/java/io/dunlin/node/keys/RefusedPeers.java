@@ -1,7 +1,6 @@
 package io.dunlin.node.keys;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,8 @@ import java.util.stream.Collectors;
 
 /** Reports the peers that are refused a key because they could not be authenticated. It has one writer. */
 final class RefusedPeers {
+    private static final PrintableLog LOG = PrintableLog.of(RefusedPeers.class);
+
     /**
      * How long a refusal must last to be reported. Short ones are normal while the nodes learn of a removed node, a
      * reused name or a new root CA.

@@ -1,7 +1,6 @@
 package io.dunlin.node.names;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import java.io.IOException;
@@ -22,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * programs do. If the file cannot be read, the previous contents (initially empty) remain in effect. Thread-safe.
  */
 final class HostResolvConf {
+    private static final PrintableLog LOG = PrintableLog.of(HostResolvConf.class);
+
     /** The maximum number of bytes to read, which exceeds the size of any real resolv.conf. */
     private static final int MAX_BYTES = 65_536;
 

@@ -1,7 +1,6 @@
 package io.dunlin.node.names;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.upstream.Forwarder;
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * upstream responses, which arrive on their own threads.
  */
 public final class NodeDns implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(NodeDns.class);
     private static final Path HOST_FILE = Path.of("/etc/resolv.conf");
 
     private final Supplier<ServiceDirectory> directory;

@@ -1,7 +1,6 @@
 package io.dunlin.node.nat;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +14,8 @@ import java.util.Optional;
 
 /** Queries the interfaces and routes of the calling thread's network namespace. It sends no packets. */
 final class HostRoutes implements LocalAddresses.Host {
+    private static final PrintableLog LOG = PrintableLog.of(HostRoutes.class);
+
     @Override
     public Optional<IpAddress> sourceFor(InetSocketAddress destination) {
         try (var channel = DatagramChannel.open()) {

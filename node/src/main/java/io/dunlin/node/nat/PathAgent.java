@@ -1,8 +1,7 @@
 package io.dunlin.node.nat;
 
-import static io.dunlin.node.background.NodeLog.PEERS;
-
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.GenerationWatch;
@@ -48,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>While all routes are direct, the agent only keeps them current, so that it can relay. Thread-safe.
  */
 public final class PathAgent {
+    private static final PrintableLog LOG = PrintableLog.of(PathAgent.class);
+
     /** The number of polls between two listings of the host's interfaces, which can be many. */
     private static final int POLLS_PER_LISTING = 10;
 
@@ -432,7 +433,7 @@ public final class PathAgent {
         @Override
         public void pathChanged(PathFinder.Report path) {
             changes.incrementAndGet();
-            PEERS.info("node {}: the path to {} is {}", name, path.peer(), PathReports.describe(status(path)));
+            LOG.info("node {}: the path to {} is {}", name, path.peer(), PathReports.describe(status(path)));
         }
 
         @Override

@@ -1,8 +1,7 @@
 package io.dunlin.node.nat;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.links.Link;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.workers.DataPaths;
@@ -21,6 +20,8 @@ import java.util.function.Predicate;
  * so that a node of an ordinary cluster leaves the port free at the host's other addresses. Not thread-safe.
  */
 final class PathSockets {
+    private static final PrintableLog LOG = PrintableLog.of(PathSockets.class);
+
     private final String name;
     private final IpAddress configured;
     private final DataPaths dataPaths;

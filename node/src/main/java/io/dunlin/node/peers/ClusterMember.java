@@ -1,6 +1,5 @@
 package io.dunlin.node.peers;
 
-import static io.dunlin.node.background.NodeLog.LOG;
 import static java.util.stream.Collectors.toMap;
 
 import io.dunlin.gossip.Gossip;
@@ -13,6 +12,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.RestartingLoop;
@@ -56,6 +56,8 @@ import java.util.function.Consumer;
  * have their own limits.
  */
 public final class ClusterMember implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(ClusterMember.class);
+
     /**
      * The timeout for announcing a graceful leave. Without the announcement, the other members would detect the
      * departure as a failure.

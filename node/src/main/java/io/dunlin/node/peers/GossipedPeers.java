@@ -1,8 +1,7 @@
 package io.dunlin.node.peers;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RejectionLog;
@@ -40,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class GossipedPeers implements RowConsumer {
+    private static final PrintableLog LOG = PrintableLog.of(GossipedPeers.class);
+
     private final String localName;
     private final PeerVteps vteps;
     private final EndpointWatcher watcher;

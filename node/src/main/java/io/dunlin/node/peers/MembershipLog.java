@@ -1,7 +1,6 @@
 package io.dunlin.node.peers;
 
-import static io.dunlin.node.background.NodeLog.PEERS;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RareEvents;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -13,6 +12,7 @@ import java.util.Map;
  * nodes are affected. Guarded by the node's lock.
  */
 public final class MembershipLog {
+    private static final PrintableLog LOG = PrintableLog.of(MembershipLog.class);
     private static final int MAX_NAMES = 8;
 
     /** A change in a node's membership. */
@@ -45,10 +45,10 @@ public final class MembershipLog {
     void flush() {
         drain().forEach((event, text) -> {
             if (event == Event.FAILED) {
-                PEERS.warn(
+                LOG.warn(
                         "node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
             } else {
-                PEERS.info("node {}: {}", self, text);
+                LOG.info("node {}: {}", self, text);
             }
         });
     }

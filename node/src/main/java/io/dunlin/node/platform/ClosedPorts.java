@@ -1,7 +1,6 @@
 package io.dunlin.node.platform;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -17,6 +16,8 @@ import java.util.function.LongSupplier;
 
 /** Finds the TCP ports on which nothing listens although their host is up, by connecting to all of them at once. */
 final class ClosedPorts {
+    private static final PrintableLog LOG = PrintableLog.of(ClosedPorts.class);
+
     /**
      * The JDK reports the kernel's connect timeout with the same exception as a refusal. That timeout is at least three
      * seconds on Linux, so a failure within this time is a refusal.

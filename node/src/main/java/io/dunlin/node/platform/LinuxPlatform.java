@@ -1,7 +1,6 @@
 package io.dunlin.node.platform;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.EspRoom;
@@ -26,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
 final class LinuxPlatform implements Platform {
+    private static final PrintableLog LOG = PrintableLog.of(LinuxPlatform.class);
     private static final int MAX_WORKERS = 4;
 
     /** The ping timeout in seconds. Typical ping clients wait between one and a few seconds for a reply. */

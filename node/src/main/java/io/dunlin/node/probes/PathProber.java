@@ -1,8 +1,7 @@
 package io.dunlin.node.probes;
 
-import static io.dunlin.node.background.NodeLog.PEERS;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
@@ -32,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * thread also monitors the node's own underlay address.
  */
 public final class PathProber implements ProbeStage.Prober {
+    private static final PrintableLog LOG = PrintableLog.of(PathProber.class);
+
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -164,12 +165,12 @@ public final class PathProber implements ProbeStage.Prober {
                     vtep -> routes.mtuTo(standIns.addressOf(vtep)),
                     mtus,
                     standIns::describe,
-                    change -> PEERS.info("node {}: {}", name, change));
+                    change -> LOG.info("node {}: {}", name, change));
         });
         mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll(standIns::isUnmapped));
         var watch = new UnderlayWatch(
-                localAddress, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
+                localAddress, expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
         agent.repeat(UnderlayWatch.POLL_INTERVAL, () -> {
             try {
                 if (watchesAddress) {
@@ -256,8 +257,8 @@ public final class PathProber implements ProbeStage.Prober {
             node.onSilent(stillSilent);
         }
         messages.blocked(current.drainBlocked(), node::hasOtherPath)
-                .forEach(message -> PEERS.warn("node {}: {}", name, message));
-        messages.recovered(current.drainRecovered()).forEach(message -> PEERS.info("node {}: {}", name, message));
+                .forEach(message -> LOG.warn("node {}: {}", name, message));
+        messages.recovered(current.drainRecovered()).forEach(message -> LOG.info("node {}: {}", name, message));
     }
 
     /**

@@ -1,8 +1,7 @@
 package io.dunlin.node.services;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
@@ -47,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * may read the snapshots.
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
+    private static final PrintableLog LOG = PrintableLog.of(KnownServices.class);
+
     /**
      * The sentinel gossip generation number for local and statically configured endpoints. It is lower than any real
      * generation number, so these endpoints take precedence over endpoints learned through gossip.

@@ -1,7 +1,6 @@
 package io.dunlin.node.services;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.records.RowKey;
@@ -25,6 +24,8 @@ import java.util.regex.Pattern;
  * tell it to. Guarded by the node's lock.
  */
 final class PeerNames {
+    private static final PrintableLog LOG = PrintableLog.of(PeerNames.class);
+
     /** The name of a swarm task: its service, its slot unless the service is global, and the start of its ID. */
     private static final Pattern TASK = Pattern.compile("(.+?)(?:\\.\\d+)?\\.[0-9a-z]{6}");
 

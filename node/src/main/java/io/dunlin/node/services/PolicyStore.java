@@ -1,8 +1,8 @@
 package io.dunlin.node.services;
 
-import static io.dunlin.node.background.NodeLog.LOG;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.services.PolicyFile.Network;
@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Leaving a network keeps its policies, because a node also leaves its networks when it shuts down.
  */
 public final class PolicyStore {
+    private static final PrintableLog LOG = PrintableLog.of(PolicyStore.class);
+
     /** Beyond this number of networks, the detached one whose policies changed longest ago is forgotten. */
     static final int MAX_NETWORKS = 1024;
 

@@ -1,7 +1,6 @@
 package io.dunlin.node.workers;
 
-import static io.dunlin.node.background.NodeLog.LOG;
-
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.lb.FlowTable;
@@ -49,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * frames and links are thread-safe.
  */
 public final class DataPaths implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(DataPaths.class);
     private static final int MAX_TTL = 255;
 
     private final List<DataPath> all;

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /** A TCP port that accepts connections until its event loop ends. */
 public final class ListeningPort {
-    private static final PrintableLog LOG = PrintableLog.of(ListeningPort.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(ListeningPort.class);
     private static final int BACKLOG = 128;
 
     /** The delay after a failed accept, which would fail again at once if file descriptors are exhausted. */

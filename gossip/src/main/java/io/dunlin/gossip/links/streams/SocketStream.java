@@ -23,7 +23,7 @@ public sealed interface SocketStream extends ByteStream permits TcpStream, TlsSt
         try {
             channel.close();
         } catch (IOException e) {
-            PrintableLog.of(SocketStream.class.getName()).debug("could not close the socket of a link", e);
+            PrintableLog.of(SocketStream.class).debug("could not close the socket of a link", e);
         }
     }
 }

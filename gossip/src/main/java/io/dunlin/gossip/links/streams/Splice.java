@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * It reads from a stream only when the other one has taken the previous bytes. Confined to the event loop.
  */
 public final class Splice {
-    private static final PrintableLog LOG = PrintableLog.of(Splice.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(Splice.class);
     private static final int BUFFER_SIZE = 16 << 10;
 
     /** Keeps a busy splice from delaying the links on the same event loop. */
