@@ -14,7 +14,12 @@ module io.dunlin.gossip {
             io.dunlin.node,
             io.dunlin.swarm;
     exports io.dunlin.gossip.log to
-            io.dunlin.node;
+            io.dunlin.daemon,
+            io.dunlin.docker,
+            io.dunlin.engine,
+            io.dunlin.node,
+            io.dunlin.runners,
+            io.dunlin.swarm;
     exports io.dunlin.gossip.routing to
             io.dunlin.daemon,
             io.dunlin.node,

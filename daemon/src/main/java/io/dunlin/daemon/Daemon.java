@@ -13,7 +13,8 @@ import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -46,6 +47,8 @@ import java.util.function.UnaryOperator;
  * <p>Thread-safe.
  */
 public final class Daemon implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(Daemon.class);
+
     /**
      * The maximum time that {@code start} waits for the node to become ready. The limit is needed because an endpoint
      * may wait indefinitely for an address to be allocated.
@@ -62,8 +65,8 @@ public final class Daemon implements AutoCloseable {
     }
 
     /**
-     * Starts a daemon that uses the same default state directory as {@code overlay-node run}. The daemon logs to the
-     * {@link System.Logger} named {@code io.dunlin.daemon}. In all other respects this method behaves like
+     * Starts a daemon that uses the same default state directory as {@code overlay-node run}. The daemon logs
+     * through SLF4J. In all other respects this method behaves like
      * {@link #start(Path, Path, Consumer)}.
      *
      * @param nodeYaml the node's configuration file
@@ -71,11 +74,7 @@ public final class Daemon implements AutoCloseable {
      * @throws IOException if the file cannot be read, or a configured resource cannot be acquired on this host
      */
     public static Daemon start(Path nodeYaml) throws IOException {
-        System.Logger logger = System.getLogger(Daemon.class.getPackageName());
-        return start(
-                nodeYaml,
-                StateDirectory::ofThisUser,
-                line -> logger.log(System.Logger.Level.INFO, PrintableText.of(line)));
+        return start(nodeYaml, StateDirectory::ofThisUser, DefaultListener.PLAIN);
     }
 
     /**
@@ -101,8 +100,8 @@ public final class Daemon implements AutoCloseable {
                 () -> NodeFile.read(nodeYaml, device -> HostAddress.ofInterface(device, Thread::sleep, log));
         try {
             NodePlan plan = file.get();
-            plan.warnings().forEach(log);
-            UnsatisfiableSettings.ofFile(plan).forEach(line -> log.accept("warning: " + line));
+            plan.warnings().forEach(line -> LOG.warn(log, line));
+            UnsatisfiableSettings.ofFile(plan).forEach(line -> LOG.warn(log, "warning: " + line));
             ListenerCheck.check(plan.metrics(), plan.ui(), Optional.of(plan));
             String name = plan.node().name();
             Path control = ControlPath.checked(plan.control().orElseGet(() -> ControlPath.of(name, System.getenv())));

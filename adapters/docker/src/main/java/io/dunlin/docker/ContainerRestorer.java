@@ -2,6 +2,7 @@ package io.dunlin.docker;
 
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineException;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.RestartingLoop;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
  * such containers, so they are found through the node's saved state.
  */
 final class ContainerRestorer {
+    private static final PrintableLog LOG = PrintableLog.of(ContainerRestorer.class);
+
     /** The timeout for inspecting a container through the Engine API. */
     private static final Duration INSPECT_TIMEOUT = Duration.ofMinutes(2);
 
@@ -67,7 +70,7 @@ final class ContainerRestorer {
             try {
                 containers.detach(each);
             } catch (IOException | RuntimeException e) {
-                log.accept("cannot clean up after container " + each.name() + ": " + e.getMessage());
+                LOG.warn(log, "cannot clean up after container " + each.name() + ": " + e.getMessage());
             }
         }
         restoreAll(lost);
@@ -91,7 +94,7 @@ final class ContainerRestorer {
             var _ = networks.overlay(joined.network()).reserveAddresses(joined.reservation(), joined.addresses());
         } catch (IOException | RuntimeException e) {
             // restore() retries the reservation.
-            log.accept("cannot reattach container " + joined.name() + " yet: " + e.getMessage());
+            LOG.warn(log, "cannot reattach container " + joined.name() + " yet: " + e.getMessage());
         }
     }
 
@@ -115,7 +118,7 @@ final class ContainerRestorer {
                 } catch (IOException | RuntimeException e) {
                     String reason = String.valueOf(e.getMessage());
                     if (!reason.equals(lastErrors.put(each.reservation(), reason))) {
-                        log.accept("cannot reattach container " + each.name() + " yet: " + reason);
+                        LOG.warn(log, "cannot reattach container " + each.name() + " yet: " + reason);
                     }
                 }
             }

@@ -3,6 +3,7 @@ package io.dunlin.docker;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  * the Engine API after a container has started. Thread-safe.
  */
 final class Containers {
+    private static final PrintableLog LOG = PrintableLog.of(Containers.class);
     private static final int SHORT_ID = 8;
     private static final int MAX_NAME_LENGTH = 63;
 
@@ -122,8 +124,10 @@ final class Containers {
         }
         if (known.containsKey(sameName.get().endpoint())) {
             String other = uniqueName(container, created);
-            log.accept("container " + container + " is named " + other
-                    + " in its network: a renamed container keeps the original name until it is restarted");
+            LOG.warn(
+                    log,
+                    "container " + container + " is named " + other
+                            + " in its network: a renamed container keeps the original name until it is restarted");
             return other;
         }
         detach(sameName.get()); // Docker removed that container without notifying the driver
@@ -204,7 +208,7 @@ final class Containers {
                 "container " + joined.name() + " is missing aliases or ports: " + failure.getMessage(), again);
         IncompleteSetup before = incomplete.put(joined.reservation(), setup);
         if (before == null || !before.message().equals(setup.message())) {
-            log.accept(setup.message());
+            LOG.warn(log, setup.message());
         }
     }
 
@@ -311,7 +315,7 @@ final class Containers {
         }
         long pid = place.place() instanceof EndpointSpec.Place.NamespacePid process ? process.pid() : 0;
         dns.started(joined.reservation(), pid, joined.services());
-        log.accept("container " + joined.name() + " is reattached: " + joined.addresses());
+        LOG.info(log, "container " + joined.name() + " is reattached: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
             Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
             return;

@@ -1,6 +1,7 @@
 package io.dunlin.docker;
 
 import io.dunlin.docker.engine.Engine;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.background.RestartingLoop;
@@ -21,6 +22,8 @@ import java.util.function.Consumer;
  * drivers, so the name is queried from the Engine API once the network has been created. Thread-safe.
  */
 final class DockerNetworks {
+    private static final PrintableLog LOG = PrintableLog.of(DockerNetworks.class);
+
     /**
      * The interval for polling the Docker daemon for a new network's name. The daemon lists a network a few
      * milliseconds after the driver has created it.
@@ -108,8 +111,11 @@ final class DockerNetworks {
         } catch (IOException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(lastError)) {
-                log.accept("cannot join Docker network " + network.id() + " yet"
-                        + (network.isMesh() ? "" : " (will retry when its first container starts)") + ": " + reason);
+                LOG.warn(
+                        log,
+                        "cannot join Docker network " + network.id() + " yet"
+                                + (network.isMesh() ? "" : " (will retry when its first container starts)") + ": "
+                                + reason);
             }
             return reason;
         }
@@ -262,7 +268,7 @@ final class DockerNetworks {
         DockerNetwork named = network.named(name);
         state.put(named);
         state.save();
-        log.accept("Docker network " + name + " is mapped to the overlay network of the same name");
+        LOG.info(log, "Docker network " + name + " is mapped to the overlay network of the same name");
         return named;
     }
 }

@@ -7,6 +7,7 @@ import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * -d dunlin --ipam-driver dunlin backend}.
  */
 public final class DockerPlugin implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(DockerPlugin.class);
+
     /** The default runtime directory, which holds the Docker daemon's socket and plugin directory. */
     public static final Path RUN = Path.of("/run");
 
@@ -72,7 +75,7 @@ public final class DockerPlugin implements AutoCloseable {
         this.ipam = new IpamDriver(networks, attachments, random);
         Path socket = run.resolve("docker/plugins/dunlin.sock");
         this.server = new PluginServer(socket, this::handle, random);
-        lines.accept("Docker driver dunlin is listening at " + socket);
+        LOG.info(lines, "Docker driver dunlin is listening at " + socket);
         networks.restore();
         restorer.start();
         cleaner.start();
@@ -121,7 +124,7 @@ public final class DockerPlugin implements AutoCloseable {
         try {
             server.close();
         } catch (IOException e) { // The socket file is left behind, and is replaced on the next start.
-            log.accept("cannot clean up the Docker driver: " + e.getMessage());
+            LOG.warn(log, "cannot clean up the Docker driver: " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
  * and opens the port. Containers that publish the same port become the service's backends.
  */
 final class MeshPorts {
+    private static final PrintableLog LOG = PrintableLog.of(MeshPorts.class);
     private static final Pattern NAME = Pattern.compile("published-(\\d{1,5})-(tcp|udp)");
 
     /** The retry interval, in seconds, for opening a port that is in use by another program. */
@@ -80,8 +82,10 @@ final class MeshPorts {
         try (watch) {
             RestartingLoop.of(this::reconcileWhileDesired).run();
         } catch (Exception e) {
-            log.accept("the published ports of network " + network.spec().name() + " will not be updated: "
-                    + e.getMessage());
+            LOG.warn(
+                    log,
+                    "the published ports of network " + network.spec().name() + " will not be updated: "
+                            + e.getMessage());
         }
     }
 
@@ -139,7 +143,7 @@ final class MeshPorts {
         } catch (IOException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(lastErrors.put(service, reason))) {
-                log.accept("cannot open port " + port.published() + " yet: " + reason);
+                LOG.warn(log, "cannot open port " + port.published() + " yet: " + reason);
             }
         }
     }
@@ -151,7 +155,7 @@ final class MeshPorts {
                 port.close();
             }
         } catch (IOException e) {
-            log.accept("cannot close the port of " + service + ": " + e.getMessage());
+            LOG.warn(log, "cannot close the port of " + service + ": " + e.getMessage());
         }
     }
 }

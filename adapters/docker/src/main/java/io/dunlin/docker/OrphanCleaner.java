@@ -3,6 +3,7 @@ package io.dunlin.docker;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.StandIns;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
  * first pass Docker may still have been creating it. The stand-ins of removed swarm networks are deleted in the same way.
  */
 final class OrphanCleaner {
+    private static final PrintableLog LOG = PrintableLog.of(OrphanCleaner.class);
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private final DockerState state;
@@ -73,7 +75,7 @@ final class OrphanCleaner {
                 reconcile(network, existing.map(Engine.Network::attached).orElse(Map.of()), missing);
                 if (existing.isEmpty() && isConfirmedMissing(network.id(), missing)) {
                     networks.delete(network.id());
-                    log.accept("removed network " + network.name() + ", which Docker has deleted");
+                    LOG.info(log, "removed network " + network.name() + ", which Docker has deleted");
                 } else if (existing.isPresent()) {
                     networks.reportIfIdle(network.id());
                     removeIfObsolete(network, missing);
@@ -87,7 +89,7 @@ final class OrphanCleaner {
         }
         previouslyMissing = missing;
         if (!failure.equals(lastError)) {
-            failure.ifPresent(log);
+            failure.ifPresent(line -> LOG.warn(log, line));
         }
         lastError = failure;
     }
@@ -95,7 +97,7 @@ final class OrphanCleaner {
     private void removeIfObsolete(DockerNetwork network, Set<String> missing) throws IOException {
         if (networks.isObsolete(network) && isConfirmedMissing(network.id(), missing)) {
             new StandIns(engine.client()).delete(network.id());
-            log.accept("removed Docker's stand-in for network " + network.name() + ", which is not in the swarm");
+            LOG.info(log, "removed Docker's stand-in for network " + network.name() + ", which is not in the swarm");
         }
     }
 
@@ -110,7 +112,7 @@ final class OrphanCleaner {
             boolean isUnknown = each.network().equals(network.id()) && !existing.containsKey(each.endpoint());
             if (isUnknown && isConfirmedMissing(each.reservation(), missing)) {
                 attachments.remove(each);
-                log.accept("released addresses " + each.addresses() + ": Docker has no container that uses them");
+                LOG.info(log, "released addresses " + each.addresses() + ": Docker has no container that uses them");
             }
         }
     }

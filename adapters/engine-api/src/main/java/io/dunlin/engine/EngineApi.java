@@ -2,6 +2,7 @@ package io.dunlin.engine;
 
 import io.dunlin.engine.assembly.EngineSocket;
 import io.dunlin.engine.host.EmbeddedHost;
+import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.swarm.SwarmNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,11 +27,7 @@ public final class EngineApi implements AutoCloseable {
     private final EngineSocket server;
 
     private EngineApi(SwarmNode node, Path socket, @Nullable Path engineSocket) throws IOException {
-        System.Logger logger = System.getLogger(EngineApi.class.getPackageName());
-        var host = new EmbeddedHost(
-                Objects.requireNonNull(node, "node"),
-                engineSocket,
-                line -> logger.log(System.Logger.Level.WARNING, line));
+        var host = new EmbeddedHost(Objects.requireNonNull(node, "node"), engineSocket, DefaultListener.PLAIN);
         this.socket = socket.toAbsolutePath();
         this.server = EngineSocket.start(host, this.socket, "the argument of EngineApi.serve");
     }

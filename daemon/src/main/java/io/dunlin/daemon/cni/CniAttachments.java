@@ -1,6 +1,7 @@
 package io.dunlin.daemon.cni;
 
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -21,6 +22,8 @@ import java.util.function.UnaryOperator;
 
 /** Attaches containers to overlay networks and detaches them. */
 final class CniAttachments {
+    private static final PrintableLog LOG = PrintableLog.of(CniAttachments.class);
+
     private final NetworkReconciler networks;
     private final JoinPolicy joinPolicy;
     private final CniState state;
@@ -49,8 +52,10 @@ final class CniAttachments {
                 // the reconciler retries if the endpoint cannot be created yet
                 var _ = networks.change(desired -> with(desired, each));
             } catch (RejectedStateException e) {
-                log.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
-                        + e.getMessage());
+                LOG.warn(
+                        log,
+                        "container " + each.container() + " has lost its interface " + each.device() + ": "
+                                + e.getMessage());
                 leave(each.network());
             }
         }
@@ -60,7 +65,7 @@ final class CniAttachments {
         try {
             state.remove(attachment);
         } catch (IOException e) { // a full disk must not prevent the other containers from being restored
-            log.accept("cannot update the CNI state file: " + OneLine.of(e));
+            LOG.warn(log, "cannot update the CNI state file: " + OneLine.of(e));
         }
     }
 

@@ -120,7 +120,7 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public void log(String line) {
-        log.accept(line);
+    public Consumer<String> log() {
+        return log;
     }
 }

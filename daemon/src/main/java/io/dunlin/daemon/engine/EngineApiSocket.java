@@ -7,6 +7,7 @@ import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.engine.assembly.EngineSocket;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Problem;
 import java.io.Closeable;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The daemon's Engine API socket. It stays open while the node restarts, joins a swarm or leaves it. Thread-safe.
  */
 public final class EngineApiSocket implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(EngineApiSocket.class);
     private static final String SETTING = "--engine-api or \"engineApi\"";
 
     private final SwarmHost host;
@@ -77,13 +79,13 @@ public final class EngineApiSocket implements Closeable {
             served = new Served(
                     daemon, setting.path().isPresent() ? EngineSocket.start(daemon, path) : bindInTurn(daemon, path));
             status = EngineApiStatus.served(path);
-            log.accept("Engine API socket " + path);
+            LOG.info(log, "Engine API socket " + path);
         } catch (IOException | BadInput e) {
             if (setting.isRequired()) {
                 throw new BadInput(OneLine.of(e), e);
             }
             status = EngineApiStatus.unavailable(OneLine.of(e));
-            log.accept("running without an Engine API socket: " + status.reason());
+            LOG.warn(log, "running without an Engine API socket: " + status.reason());
         }
     }
 

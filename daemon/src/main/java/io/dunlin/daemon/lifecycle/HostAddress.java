@@ -2,6 +2,7 @@ package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param device the interface name, if the configuration gives one instead of an address
  */
 public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper sleeper) {
+    private static final PrintableLog LOG = PrintableLog.of(HostAddress.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** A startup action that requires the data-path address to be assigned to the host. */
@@ -69,7 +71,7 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     public static IpAddress ofInterface(String name, Readiness.Sleeper sleeper, Consumer<String> log) {
         Optional<IpAddress> found = InterfaceAddress.find(name);
         if (found.isEmpty()) {
-            log.accept("waiting for interface " + name + " to have an address (configured in dataPath.address)");
+            LOG.info(log, "waiting for interface " + name + " to have an address (configured in dataPath.address)");
         }
         while (found.isEmpty()) {
             try {

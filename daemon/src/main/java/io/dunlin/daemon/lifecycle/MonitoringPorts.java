@@ -6,6 +6,7 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.web.MetricsSite;
 import io.dunlin.daemon.web.PageSite;
 import io.dunlin.daemon.web.WebServer;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.GatewayRules;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.util.function.Supplier;
 
 /** The read-only HTTP listeners of {@code overlay-node run}: the metrics endpoint and the web UI. */
 public final class MonitoringPorts implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(MonitoringPorts.class);
+
     private final Optional<HostPort> metrics;
     private final Optional<HostPort> ui;
     private final Deque<WebServer> open = new ArrayDeque<>(); // guarded by this
@@ -52,16 +55,18 @@ public final class MonitoringPorts implements AutoCloseable {
         if (metrics.isPresent()) {
             open.push(MetricsSite.serve(metrics.get(), controlSocket));
             addresses.add(open.element().address());
-            log.accept("metrics at http://" + HostPort.text(open.element().address()) + MetricsSite.PATH);
+            LOG.info(log, "metrics at http://" + HostPort.text(open.element().address()) + MetricsSite.PATH);
         }
         if (ui.isPresent()) {
             open.push(PageSite.serve(ui.get(), controlSocket, swarm));
             InetSocketAddress boundAddress = open.element().address();
             addresses.add(boundAddress);
-            log.accept("web UI at http://" + HostPort.text(boundAddress) + "/"
-                    + (boundAddress.getAddress().isLoopbackAddress()
-                            ? ""
-                            : ", readable by anyone who can reach the port"));
+            LOG.info(
+                    log,
+                    "web UI at http://" + HostPort.text(boundAddress) + "/"
+                            + (boundAddress.getAddress().isLoopbackAddress()
+                                    ? ""
+                                    : ", readable by anyone who can reach the port"));
         }
     }
 

@@ -13,6 +13,7 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.daemon.swarm.SwarmPlan;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * node. The node starts once its settings are available, from either a configuration file or a swarm.
  */
 public final class NodeHost implements SwarmHost.Node, AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(NodeHost.class);
+
     private static final String IDLE =
             "no node runs here yet: create a swarm with \"overlay-node swarm init\", or join one with \"swarm join\"";
 
@@ -121,8 +124,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {
             controlSocket.serveHostOnly(IDLE);
-            log.accept("control socket " + controlSocket.path());
-            log.accept("node " + name + " waits: " + IDLE);
+            LOG.info(log, "control socket " + controlSocket.path());
+            LOG.info(log, "node " + name + " waits: " + IDLE);
         }
         Optional<NodeSupervisor> started = plan.map(this::start);
         engineApi.started();
@@ -183,7 +186,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             node = null;
             current.close();
             controlSocket.serveHostOnly(IDLE);
-            log.accept("node " + name + " has stopped: " + reason);
+            LOG.warn(log, "node " + name + " has stopped: " + reason);
         } else if (plan.isPresent()) {
             NodeSupervisor started = start(plan.get());
             Thread.ofPlatform().daemon().name("warm-up").start(() -> warmUpWhenReady(started));
@@ -195,7 +198,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             started.awaitReady();
             warmUp(started);
         } catch (BadInput e) {
-            log.accept(String.valueOf(e.getMessage()));
+            LOG.warn(log, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -205,7 +208,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     public void warmUp(NodeSupervisor started) throws InterruptedException {
         if (!JitCompilers.canOptimize(System.getProperty("java.vm.info", ""))) {
             // The warm-up would run several times as long, and there is no optimized code to wait for.
-            log.accept("node " + name + " is warm");
+            LOG.info(log, "node " + name + " is warm");
             return;
         }
         IdleCpuWait.ofThisMachine().await();
@@ -214,10 +217,10 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 // Garbage-collect the packet batches left over from the warm-up. The data path allocates no memory, so
                 // it would never trigger a garbage collection itself.
                 System.gc();
-                log.accept("node " + name + " is warm");
+                LOG.info(log, "node " + name + " is warm");
             }
         } catch (IOException e) { // not fatal: the node forwards packets without a warm-up
-            log.accept("warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
+            LOG.warn(log, "warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
         }
     }
 
@@ -241,7 +244,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         if (current != null) {
             current.reload(reason);
         } else {
-            log.accept(
+            LOG.info(
+                    log,
                     reason
                             + ": nothing to reload: no node is running. If the configuration file now defines a node, restart the daemon");
         }
@@ -252,7 +256,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         try {
             swarm.stopTasks();
         } catch (IOException e) {
-            log.accept(OneLine.of(e));
+            LOG.warn(log, OneLine.of(e));
         }
     }
 
@@ -269,7 +273,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         try {
             swarm.releaseTasks();
         } catch (IOException e) {
-            log.accept(OneLine.of(e));
+            LOG.warn(log, OneLine.of(e));
         }
         try (engineApi) {
             if (current != null) {

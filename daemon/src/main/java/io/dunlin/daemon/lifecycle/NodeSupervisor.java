@@ -7,6 +7,7 @@ import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * needs no restart.
  */
 public final class NodeSupervisor implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(NodeSupervisor.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -116,7 +118,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 }
             } catch (BadInput e) {
                 if (!ready.completeExceptionally(e)) {
-                    log.accept(e.getMessage());
+                    LOG.warn(log, e.getMessage());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -198,7 +200,7 @@ public final class NodeSupervisor implements AutoCloseable {
             awaitReady(running);
         } catch (BadInput e) {
             if (closed.getCount() > 0) {
-                log.accept("cannot restart the node on its new address yet: " + e.getMessage());
+                LOG.warn(log, "cannot restart the node on its new address yet: " + e.getMessage());
             }
         }
     }
@@ -220,12 +222,12 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void stop(String reason) {
-        log.accept(reason);
+        LOG.warn(log, reason);
         isDown = true;
         try {
             running.close();
         } catch (IOException e) {
-            log.accept("the node was not fully cleaned up: " + e.getMessage());
+            LOG.warn(log, "the node was not fully cleaned up: " + e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.gossip.log.PrintableLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * @param nanoClock a monotonic clock in nanoseconds
  */
 public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, Sleeper sleeper) {
+    private static final PrintableLog LOG = PrintableLog.of(Readiness.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The delay before the pending conditions are logged. Most nodes become ready sooner. */
@@ -37,11 +39,11 @@ public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, 
         while (!awaited.isEmpty()) {
             long waited = nanoClock.getAsLong() - begin;
             if (waited >= TIMEOUT.toNanos()) {
-                log.accept(node + " continues without " + String.join(" and ", awaited));
+                LOG.warn(log, node + " continues without " + String.join(" and ", awaited));
                 return;
             }
             if (waited >= LOG_DELAY.toNanos() && !awaited.equals(logged)) {
-                log.accept(node + " is waiting for " + String.join(" and ", awaited));
+                LOG.info(log, node + " is waiting for " + String.join(" and ", awaited));
                 logged = awaited;
             }
             sleeper.sleep(POLL_INTERVAL);

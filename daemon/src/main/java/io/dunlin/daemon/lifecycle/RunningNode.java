@@ -9,6 +9,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
  * reverse startup order.
  */
 public final class RunningNode implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(RunningNode.class);
 
     private final Deque<Component> components = new ArrayDeque<>();
     private final OverlayNode node;
@@ -81,7 +83,7 @@ public final class RunningNode implements AutoCloseable {
                 plan.location(),
                 () -> address.await(
                         () -> mode.start(plan),
-                        line -> log.accept("node " + plan.node().name() + " " + line)));
+                        line -> LOG.warn(log, "node " + plan.node().name() + " " + line)));
         return node.map(started -> startComponents(started, plan, file, mode, controlSocket, mayRevealKeys, log));
     }
 
@@ -127,21 +129,26 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private void startComponents(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
-        log.accept("data path " + plan.node().dataPath() + " port " + node.dataPathPort() + ": " + node.socketKind());
+        LOG.info(
+                log, "data path " + plan.node().dataPath() + " port " + node.dataPathPort() + ": " + node.socketKind());
         mode.gossip(plan)
-                .ifPresent(gossip -> log.accept("gossip on " + listenAddress(gossip)
-                        + (gossip.seeds().isEmpty()
-                                ? ", waiting for other nodes to join"
-                                : ", joining " + gossip.seeds())));
+                .ifPresent(gossip -> LOG.info(
+                        log,
+                        "gossip on " + listenAddress(gossip)
+                                + (gossip.seeds().isEmpty()
+                                        ? ", waiting for other nodes to join"
+                                        : ", joining " + gossip.seeds())));
         if (!plan.associations().equals(SecurityAssociations.NONE)) {
             runStep(plan.location(), () -> {
                 node.associate(plan.associations());
                 return node;
             });
-            log.accept("security associations with "
-                    + plan.associations().outbound().stream()
-                            .map(each -> each.vtep().toString())
-                            .collect(Collectors.joining(", ")));
+            LOG.info(
+                    log,
+                    "security associations with "
+                            + plan.associations().outbound().stream()
+                                    .map(each -> each.vtep().toString())
+                                    .collect(Collectors.joining(", ")));
         }
         reload.networks().start();
         ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
@@ -156,8 +163,10 @@ public final class RunningNode implements AutoCloseable {
         });
         components.push(
                 () -> controlSocket.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
-        log.accept("control socket " + controlSocket.path()
-                + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
+        LOG.info(
+                log,
+                "control socket " + controlSocket.path()
+                        + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
     }
 
     /**
@@ -177,7 +186,7 @@ public final class RunningNode implements AutoCloseable {
         new Readiness(() -> isClosed ? List.of() : node.waitsFor(), System::nanoTime, Thread::sleep)
                 .await("node " + node.name(), log);
         if (!isClosed) {
-            log.accept("node " + node.name() + " is ready");
+            LOG.info(log, "node " + node.name() + " is ready");
         }
         return !isClosed;
     }
@@ -189,9 +198,9 @@ public final class RunningNode implements AutoCloseable {
      */
     void reload(String reason) {
         try {
-            ReloadReply.of(reload.run()).lines().forEach(line -> log.accept(reason + ": " + line));
+            ReloadReply.of(reload.run()).lines().forEach(line -> LOG.info(log, reason + ": " + line));
         } catch (BadInput e) {
-            log.accept(reason + ": reload failed, so nothing was changed: " + e.getMessage());
+            LOG.warn(log, reason + ": reload failed, so nothing was changed: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the node is shutting down
         }

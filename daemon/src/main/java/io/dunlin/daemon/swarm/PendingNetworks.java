@@ -1,5 +1,6 @@
 package io.dunlin.daemon.swarm;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
  * once it has been created.
  */
 final class PendingNetworks implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(PendingNetworks.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final Thread thread;
@@ -33,14 +35,17 @@ final class PendingNetworks implements AutoCloseable {
             NetworkAgent services,
             Predicate<String> exists,
             Consumer<String> log) {
-        missing.forEach(each -> log.accept("network " + each.name()
-                + " waits: the swarm does not have it (run \"overlay-node network create --attachable " + each.name()
-                + "\" on a manager)"));
+        missing.forEach(each -> LOG.info(
+                log,
+                "network " + each.name()
+                        + " waits: the swarm does not have it (run \"overlay-node network create --attachable "
+                        + each.name()
+                        + "\" on a manager)"));
         var pending = new ArrayList<>(missing);
         var logged = new HashSet<String>(); // log each distinct error only once
         Consumer<String> logOnce = line -> {
             if (logged.add(line)) {
-                log.accept(line);
+                LOG.warn(log, line);
             }
         };
         this.thread = Thread.ofVirtual().name("late-networks").start(RestartingLoop.of(() -> {

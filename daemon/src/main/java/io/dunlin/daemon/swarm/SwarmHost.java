@@ -3,6 +3,7 @@ package io.dunlin.daemon.swarm;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.LinkOptions;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Manages a host's swarm membership: resuming, initializing, joining and leaving. Thread-safe; changes are serialized.
  */
 public final class SwarmHost implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmHost.class);
 
     private static final String ALREADY_MEMBER =
             "this node is already part of a swarm: run \"overlay-node swarm leave\" before creating or joining another one";
@@ -122,8 +124,10 @@ public final class SwarmHost implements AutoCloseable {
         swarm = new SwarmMode(
                 membership, addresses, directory, runningSwarm, engineApi().socket());
         MemberStatus status = membership.status();
-        log.accept("node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
-                + (status.isManager() ? ", as a manager" : ""));
+        LOG.info(
+                log,
+                "node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
+                        + (status.isManager() ? ", as a manager" : ""));
     }
 
     // ------------------------------------------------------------------ changes

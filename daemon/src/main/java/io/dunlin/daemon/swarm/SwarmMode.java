@@ -4,6 +4,7 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * corresponding settings in the configuration file are ignored. Thread-safe.
  */
 final class SwarmMode implements ClusterMode {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmMode.class);
+
     private final SwarmMembership membership;
     private final Path directory;
     private final RunningSwarm runningSwarm;
@@ -156,7 +159,7 @@ final class SwarmMode implements ClusterMode {
         var runners = new ArrayList<TaskRunner>();
         Programs.unavailableReason()
                 .ifPresentOrElse(
-                        why -> log.accept("this host cannot run programs as service tasks: " + why),
+                        why -> LOG.info(log, "this host cannot run programs as service tasks: " + why),
                         () -> runners.add(TaskRunners.programs(directory)));
         containers.ifPresent(runners::add);
         return runners;

@@ -1,17 +1,22 @@
 package io.dunlin.gossip.log;
 
 import io.dunlin.gossip.wire.PrintableText;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A logger that sanitizes its arguments. It is used by gossip members and overlay nodes. Many logged values come from
+ * A logger that sanitizes its arguments. All modules log through it. Many logged values come from
  * other machines or from files, so this class makes every value {@linkplain PrintableText printable}, without relying
  * on the embedding application or the logging backend.
  *
  * <p>Messages use the SLF4J format: {@code {}} is a placeholder for the next value, and the last value may be an
  * exception.
+ *
+ * <p>Some events go to a listener instead: the one that an application has set, or the standard output of
+ * {@code overlay-node}. They reach SLF4J only if that is the {@link DefaultListener}.
  */
 public final class PrintableLog {
     private final Logger log;
@@ -46,6 +51,29 @@ public final class PrintableLog {
     public void debug(String message, @Nullable Object... values) {
         if (log.isDebugEnabled()) {
             log.debug(message, printable(values));
+        }
+    }
+
+    /** Reports a bug to a listener. */
+    public void error(Consumer<String> listener, String line) {
+        report(listener, line, this::error);
+    }
+
+    /** Reports a problem to a listener. */
+    public void warn(Consumer<String> listener, String line) {
+        report(listener, line, this::warn);
+    }
+
+    /** Reports a normal change to a listener. */
+    public void info(Consumer<String> listener, String line) {
+        report(listener, line, this::info);
+    }
+
+    private static void report(Consumer<String> listener, String line, BiConsumer<String, String> level) {
+        if (listener instanceof DefaultListener(String prefix)) {
+            level.accept("{}", prefix + line);
+        } else {
+            listener.accept(line);
         }
     }
 

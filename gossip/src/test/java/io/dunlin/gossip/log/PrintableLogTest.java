@@ -13,6 +13,7 @@ import org.slf4j.helpers.MessageFormatter;
 /** Tests the log output as an embedding application with its own logging backend sees it. */
 class PrintableLogTest {
     private final List<String> lines = new ArrayList<>();
+    private final List<String> levels = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final PrintableLog log = new PrintableLog(logger());
 
@@ -24,6 +25,7 @@ class PrintableLogTest {
                     }
                     var event = MessageFormatter.arrayFormat((String) given[0], (Object[]) given[1]);
                     lines.add(event.getMessage());
+                    levels.add(method.getName());
                     if (event.getThrowable() != null) {
                         failures.add(event.getThrowable());
                     }
@@ -45,6 +47,23 @@ class PrintableLogTest {
         assertThat(logged).hasToString("java.lang.IllegalStateException: outer");
         assertThat(logged.getStackTrace()).isEqualTo(failure.getStackTrace());
         assertThat(logged.getCause()).hasToString("java.io.IOException: name \" 2J\"");
+    }
+
+    @Test
+    void eventsWithoutAListenerAreLoggedWithTheirLevelAndNode() {
+        log.info(DefaultListener.of("host1"), "service {} is\nready");
+        log.warn(DefaultListener.PLAIN, "the disk is full");
+        log.error(DefaultListener.PLAIN, "a bug");
+        assertThat(lines).containsExactly("node host1: service {} is ready", "the disk is full", "a bug");
+        assertThat(levels).containsExactly("info", "warn", "error");
+    }
+
+    @Test
+    void aListenerReplacesTheLogger() {
+        var received = new ArrayList<String>();
+        log.warn(received::add, "the disk is full");
+        assertThat(received).containsExactly("the disk is full");
+        assertThat(lines).isEmpty();
     }
 
     @Test

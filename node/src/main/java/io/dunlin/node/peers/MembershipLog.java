@@ -45,8 +45,7 @@ public final class MembershipLog {
     void flush() {
         drain().forEach((event, text) -> {
             if (event == Event.FAILED) {
-                LOG.warn(
-                        "node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
+                LOG.warn("node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
             } else {
                 LOG.info("node {}: {}", self, text);
             }

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class PathProber implements ProbeStage.Prober {
     private static final PrintableLog LOG = PrintableLog.of(PathProber.class);
 
-
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** Reading and reporting the peers visits them all, so the ticks that do so are spaced by the nodes ÷ this number. */
@@ -169,8 +168,8 @@ public final class PathProber implements ProbeStage.Prober {
         });
         mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll(standIns::isUnmapped));
-        var watch = new UnderlayWatch(
-                localAddress, expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
+        var watch =
+                new UnderlayWatch(localAddress, expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
         agent.repeat(UnderlayWatch.POLL_INTERVAL, () -> {
             try {
                 if (watchesAddress) {

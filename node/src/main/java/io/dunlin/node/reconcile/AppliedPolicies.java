@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * policies of a swarm's services come from its managers, and are not changed.
  */
 final class AppliedPolicies {
+    private static final PrintableLog LOG = PrintableLog.of(AppliedPolicies.class);
+
     private final OverlayNetwork network;
     private final Consumer<String> log;
 
@@ -76,8 +79,10 @@ final class AppliedPolicies {
             if (isDropped) {
                 setOrLog(name, AccessPolicy.OPEN);
             } else if (service == null) {
-                log.accept("service " + name
-                        + " keeps its access rules, because it still has backends or other nodes announce it");
+                LOG.info(
+                        log,
+                        "service " + name
+                                + " keeps its access rules, because it still has backends or other nodes announce it");
             }
         }
         replaced.clear();
@@ -149,14 +154,14 @@ final class AppliedPolicies {
 
     private void set(String service, AccessPolicy policy) {
         network.policies().set(service, policy);
-        log.accept("service " + service + ": " + summary(policy));
+        LOG.info(log, "service " + service + ": " + summary(policy));
     }
 
     private void setOrLog(String service, AccessPolicy policy) {
         try {
             set(service, policy);
         } catch (IllegalStateException e) {
-            log.accept("service " + service + " keeps its access rules: " + e.getMessage());
+            LOG.warn(log, "service " + service + " keeps its access rules: " + e.getMessage());
         }
     }
 

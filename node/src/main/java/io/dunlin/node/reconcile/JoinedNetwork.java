@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -32,6 +33,8 @@ import java.util.stream.Collectors;
  * time may modify it.
  */
 final class JoinedNetwork {
+    private static final PrintableLog LOG = PrintableLog.of(JoinedNetwork.class);
+
     // Permission errors, which retrying cannot fix. The errno(3) values are the same on all architectures.
     private static final int EPERM = 1;
     private static final int EACCES = 13;
@@ -163,20 +166,25 @@ final class JoinedNetwork {
                     .map(each -> each.spec().vtep())
                     .distinct()
                     .count();
-            log.accept(desiredRemotes.size() + " remote endpoints behind " + vteps + " VTEPs");
+            LOG.info(log, desiredRemotes.size() + " remote endpoints behind " + vteps + " VTEPs");
             return;
         }
         for (var remote : desiredRemotes) {
-            log.accept("remote " + remote.name() + ": " + remote.spec().addresses() + " behind "
-                    + remote.spec().vtep());
+            LOG.info(
+                    log,
+                    "remote " + remote.name() + ": " + remote.spec().addresses() + " behind "
+                            + remote.spec().vtep());
         }
     }
 
     private ResourceFactory.Handle attach(DesiredNetwork.Endpoint desired, EndpointOptions options) throws IOException {
         try {
             Endpoint attached = network.attach(desired.spec(), options);
-            log.accept("endpoint " + desired.name() + ": " + attached.spec().addresses() + " on "
-                    + desired.spec().device() + describePlace(desired.spec().place()));
+            LOG.info(
+                    log,
+                    "endpoint " + desired.name() + ": " + attached.spec().addresses() + " on "
+                            + desired.spec().device()
+                            + describePlace(desired.spec().place()));
             return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
         } catch (IllegalArgumentException e) {
             throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
@@ -209,10 +217,12 @@ final class JoinedNetwork {
             // not reused, because the reconciler must not close a service that the application created.
             var own = network.services().own(desired.name()).filter(_ -> !networkOrigin.equals(Origin.APPLICATION));
             var service = own.isPresent() ? own.get() : network.service(desired.spec());
-            log.accept("service " + service.name() + ": "
-                    + (service.vips().isEmpty()
-                            ? "no virtual IP"
-                            : service.vips().toString()));
+            LOG.info(
+                    log,
+                    "service " + service.name() + ": "
+                            + (service.vips().isEmpty()
+                                    ? "no virtual IP"
+                                    : service.vips().toString()));
             return service::close;
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
@@ -223,8 +233,10 @@ final class JoinedNetwork {
         DesiredNetwork.Publication spec = desired.spec();
         try {
             var opened = new OpenedPort(network.ports().open(spec.service(), spec.port()));
-            log.accept("port " + desired.name() + " forwards to service " + spec.service() + " of network "
-                    + network.spec().name());
+            LOG.info(
+                    log,
+                    "port " + desired.name() + " forwards to service " + spec.service() + " of network "
+                            + network.spec().name());
             return opened;
         } catch (IllegalStateException e) { // the address pool is exhausted, which may be temporary
             throw new IOException(e.getMessage(), e);
@@ -271,7 +283,7 @@ final class JoinedNetwork {
             RemoteEndpoint remote = remotes.remove(item);
             if (remote != null) {
                 remote.close();
-                log.accept("remote " + item.name() + " is removed");
+                LOG.info(log, "remote " + item.name() + " is removed");
             }
         }
     }
@@ -306,9 +318,9 @@ final class JoinedNetwork {
         reconcilers.clear();
         try {
             network.close();
-            log.accept("left network " + network.spec().name());
+            LOG.info(log, "left network " + network.spec().name());
         } catch (IOException e) {
-            log.accept("network " + network.spec().name() + " was not fully cleaned up: " + e.getMessage());
+            LOG.warn(log, "network " + network.spec().name() + " was not fully cleaned up: " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -23,6 +24,8 @@ import java.util.function.UnaryOperator;
  * and ports that differ between the old and the new state. Thread-safe; changes are serialized.
  */
 public final class NetworkReconciler {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkReconciler.class);
+
     private final OverlayNode node;
     private final ReconcileLoop loop;
     private final Consumer<String> log;
@@ -258,8 +261,10 @@ public final class NetworkReconciler {
                         .orElse(network.endpoints(List.of()));
                 result = result.with(retained.origin(network.origin()));
                 if (joined(network).markRetained()) {
-                    log.accept("network " + network.name() + " is retained: " + user.get() + " need"
-                            + (user.get().endsWith("s") ? "" : "s") + " it");
+                    LOG.info(
+                            log,
+                            "network " + network.name() + " is retained: " + user.get() + " need"
+                                    + (user.get().endsWith("s") ? "" : "s") + " it");
                 }
             }
         }
@@ -338,10 +343,12 @@ public final class NetworkReconciler {
                     node.networks(missing.stream().map(DesiredNetwork::spec).toList(), options)) {
                 var spec = network.spec();
                 networks.put(spec.name(), new JoinedNetwork(network, loop, log));
-                log.accept("network " + spec.name() + ": VNI " + spec.vni() + ", " + spec.subnets() + ", MTU "
-                        + network.mtu() + (spec.isEncrypted() ? ", encrypted" : "")
-                        + (spec.isInternal() ? ", internal" : "")
-                        + (network.options().hasMulticast() ? ", multicast" : ""));
+                LOG.info(
+                        log,
+                        "network " + spec.name() + ": VNI " + spec.vni() + ", " + spec.subnets() + ", MTU "
+                                + network.mtu() + (spec.isEncrypted() ? ", encrypted" : "")
+                                + (spec.isInternal() ? ", internal" : "")
+                                + (network.options().hasMulticast() ? ", multicast" : ""));
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());
@@ -383,7 +390,7 @@ public final class NetworkReconciler {
                 var _ = joined(network).create(network, toCreate::contains);
                 restored.add(network);
             } catch (RejectedStateException e) {
-                log.accept("network " + network.name() + " cannot be restored: " + e.getMessage());
+                LOG.warn(log, "network " + network.name() + " cannot be restored: " + e.getMessage());
                 JoinedNetwork left = networks.remove(network.name());
                 if (left != null) {
                     left.close();

@@ -1,5 +1,6 @@
 package io.dunlin.node.upkeep;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * was allocated twice during a network partition, one of the two endpoints gets a new address.
  */
 public final class EndpointReconciler implements ResourceReconciler {
+    private static final PrintableLog LOG = PrintableLog.of(EndpointReconciler.class);
+
     /**
      * The interval between checks while the workload's network namespace is missing. Each check costs two system calls.
      */
@@ -57,14 +60,16 @@ public final class EndpointReconciler implements ResourceReconciler {
     public Duration reconcile() {
         Optional<Object> current = workload.identity();
         if (attached != null && !current.equals(namespace)) {
-            log.accept(name + " is detached: "
-                    + (current.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
+            LOG.info(
+                    log,
+                    name + " is detached: "
+                            + (current.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
             detach();
             isAbsent = current.isEmpty(); // the missing namespace has just been logged, so do not log it again below
         }
         if (current.isEmpty()) {
             if (!isAbsent) {
-                log.accept(name + " waits: " + workload.missingReason());
+                LOG.info(log, name + " waits: " + workload.missingReason());
             }
             isAbsent = true;
             return POLL_INTERVAL;
@@ -76,7 +81,7 @@ public final class EndpointReconciler implements ResourceReconciler {
             return ATTACHED_POLL_INTERVAL;
         }
         outdated.ifPresent(why -> {
-            log.accept(name + " needs a new address: " + why);
+            LOG.warn(log, name + " needs a new address: " + why);
             detach();
         });
         attached = retries.attempt();
@@ -88,7 +93,7 @@ public final class EndpointReconciler implements ResourceReconciler {
     public void remove() {
         if (attached != null) {
             detach();
-            log.accept(name + " is detached: it was removed");
+            LOG.info(log, name + " is detached: it was removed");
         }
     }
 
@@ -101,7 +106,7 @@ public final class EndpointReconciler implements ResourceReconciler {
             try {
                 handle.close();
             } catch (IOException e) {
-                log.accept(name + " was not fully cleaned up: " + e.getMessage());
+                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

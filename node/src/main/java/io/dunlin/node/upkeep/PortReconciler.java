@@ -1,5 +1,6 @@
 package io.dunlin.node.upkeep;
 
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * resources.
  */
 public final class PortReconciler implements ResourceReconciler {
+    private static final PrintableLog LOG = PrintableLog.of(PortReconciler.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final String name;
@@ -55,7 +57,7 @@ public final class PortReconciler implements ResourceReconciler {
     public void remove() {
         if (open != null) {
             close();
-            log.accept(name + " is closed");
+            LOG.info(log, name + " is closed");
         }
     }
 
@@ -66,7 +68,7 @@ public final class PortReconciler implements ResourceReconciler {
             try {
                 handle.close();
             } catch (IOException e) {
-                log.accept(name + " was not fully cleaned up: " + e.getMessage());
+                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.dunlin.node.upkeep;
 
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -8,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates one resource, retrying with exponential backoff. Each distinct failure is logged once. Not thread-safe. */
 final class Retries {
+    private static final PrintableLog LOG = PrintableLog.of(Retries.class);
+
     static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
@@ -66,7 +69,7 @@ final class Retries {
         boolean isStopped = Thread.currentThread().isInterrupted();
         if (!now.equals(loggedReason) && !isStopped) {
             loggedReason = now;
-            log.accept(resourceName + " waits: " + now);
+            LOG.warn(log, resourceName + " waits: " + now);
         }
         reason = now;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.node.upkeep;
 
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -8,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a service as soon as its virtual IPs can be allocated. */
 public final class ServiceReconciler implements ResourceReconciler {
+    private static final PrintableLog LOG = PrintableLog.of(ServiceReconciler.class);
+
     private final String name;
     private final Retries retries;
     private final Consumer<String> log;
@@ -49,9 +52,9 @@ public final class ServiceReconciler implements ResourceReconciler {
         if (handle != null) {
             try {
                 handle.close();
-                log.accept(name + " is removed");
+                LOG.info(log, name + " is removed");
             } catch (IOException e) {
-                log.accept(name + " was not fully cleaned up: " + e.getMessage());
+                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

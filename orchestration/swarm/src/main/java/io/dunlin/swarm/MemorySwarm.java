@@ -6,6 +6,7 @@ import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
@@ -128,7 +129,8 @@ public final class MemorySwarm implements AutoCloseable {
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);
         var link = new SwarmManagers(part, host);
         OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, link, platform);
-        link.enforceRulesOn(node, _ -> {});
+        var log = DefaultListener.of(name);
+        link.enforceRulesOn(node, log);
         Closeable membership = () -> {
             gossip.close();
             part.crash();
@@ -137,7 +139,7 @@ public final class MemorySwarm implements AutoCloseable {
                 membership,
                 node,
                 (overlay, reconciler, agent) -> new SwarmAgent(part, host, overlay, reconciler, agent),
-                new SwarmAgent.Settings(runners, false, _ -> {}, name));
+                new SwarmAgent.Settings(runners, false, log, name));
         var added = new SwarmNode(embedded, null);
         members.put(name, new Member(added, part, at));
         return added;

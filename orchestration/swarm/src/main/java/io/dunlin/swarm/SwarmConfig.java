@@ -1,7 +1,7 @@
 package io.dunlin.swarm;
 
+import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
@@ -99,13 +99,12 @@ public final class SwarmConfig {
             throw new IllegalArgumentException("node \"" + node.name()
                     + "\" has gossip settings: remove them, because the managers of a swarm provide them");
         }
-        System.Logger logger = System.getLogger(SwarmConfig.class.getPackageName());
         return new SwarmConfig(
                 node,
                 directory,
                 null,
                 new HostPort("0.0.0.0", MANAGER_PORT),
-                line -> logger.log(System.Logger.Level.INFO, PrintableText.of(line)),
+                DefaultListener.of(node.name()),
                 List.of(),
                 NodeOptions.DEFAULT,
                 false,
@@ -142,7 +141,7 @@ public final class SwarmConfig {
 
     /**
      * Sets the log listener, which receives one human-readable line for each event and may be called on any thread. It
-     * replaces the default, which logs each line to the {@link System.Logger} named {@code io.dunlin.swarm}.
+     * replaces the default, which logs each event through SLF4J, with a level.
      */
     public SwarmConfig news(Consumer<String> lines) {
         return new SwarmConfig(

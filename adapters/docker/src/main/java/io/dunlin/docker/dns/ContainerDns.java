@@ -1,5 +1,6 @@
 package io.dunlin.docker.dns;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -32,6 +33,7 @@ import java.util.function.Predicate;
  * <p>Thread-safe.
  */
 public final class ContainerDns {
+    private static final PrintableLog LOG = PrintableLog.of(ContainerDns.class);
     private static final int PERMITS = 1024;
     private static final int MAX_DISTINCT_ERRORS = 32;
 
@@ -146,7 +148,7 @@ public final class ContainerDns {
                 + "\" in its Compose file";
         synchronized (this) {
             if (sandboxes.containsKey(member.sandbox()) && !problem.equals(failures.put(member.sandbox(), problem))) {
-                log.accept(problem);
+                LOG.warn(log, problem);
             }
         }
     }
@@ -209,7 +211,7 @@ public final class ContainerDns {
     /** Logs each distinct error only once, because a container could otherwise flood the log by triggering errors. */
     private void logOnce(String container, String error) {
         if (loggedErrors.size() < MAX_DISTINCT_ERRORS && loggedErrors.add(error)) {
-            log.accept("DNS proxy of container " + container + ": " + error);
+            LOG.warn(log, "DNS proxy of container " + container + ": " + error);
         }
     }
 

@@ -82,7 +82,7 @@ public final class EngineSocket implements Closeable {
         if (server == null) {
             var engine = new HostEngine(host::engineSocket, path);
             var routes = new Routes(host, engine, follower, clock);
-            server = new ApiServer(routes.router(), engine, host::log);
+            server = new ApiServer(routes.router(), engine, host.log());
         }
         return server;
     }

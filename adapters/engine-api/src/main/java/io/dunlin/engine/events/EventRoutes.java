@@ -12,7 +12,7 @@ public final class EventRoutes {
     private final EventStream.Sources sources;
 
     public EventRoutes(EngineHost host, HostEngine engine, SwarmFollower follower, InstantSource clock) {
-        this.sources = new EventStream.Sources(follower.events(), engine, clock, host::log);
+        this.sources = new EventStream.Sources(follower.events(), engine, clock, host.log());
     }
 
     public void addTo(Router router) {

@@ -3,6 +3,7 @@ package io.dunlin.engine.events;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class EventStream {
+    private static final PrintableLog LOG = PrintableLog.of(EventStream.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** How long after the end of the period the engine may take to end its answer. */
@@ -79,7 +81,7 @@ final class EventStream {
             sources.swarm().unsubscribe(backlog);
             reader.interrupt();
             if (backlog.hasOverflowed()) {
-                sources.log().accept("disconnected a client of /events that does not read its events");
+                LOG.warn(sources.log(), "disconnected a client of /events that does not read its events");
             }
         }
     }
@@ -165,11 +167,11 @@ final class EventStream {
         try {
             return EngineEvents.open(sources.engine(), version, new EventSelection(since, until, selection.filters()));
         } catch (ApiException e) {
-            sources.log().accept("the host's engine has refused a request for events: " + e.getMessage());
+            LOG.warn(sources.log(), "the host's engine has refused a request for events: " + e.getMessage());
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {
             if (!Thread.currentThread().isInterrupted()) { // Otherwise, the client has gone.
-                sources.log().accept("cannot request events: " + e.getMessage());
+                LOG.warn(sources.log(), "cannot request events: " + e.getMessage());
             }
             throw e;
         }

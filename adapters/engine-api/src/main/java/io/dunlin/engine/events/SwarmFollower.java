@@ -1,6 +1,7 @@
 package io.dunlin.engine.events;
 
 import io.dunlin.engine.host.EngineHost;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmMember;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class SwarmFollower implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmFollower.class);
+
     /** How long the node's start waits for the watch, which takes longer only on a manager without a quorum. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
 
@@ -157,7 +160,7 @@ public final class SwarmFollower implements AutoCloseable {
     private void fail(Throwable error) {
         String message = "cannot watch the swarm's events: " + error;
         if (!message.equals(failure)) {
-            host.log(message);
+            LOG.warn(host.log(), message);
         }
         failure = message;
         followed = Optional.empty();

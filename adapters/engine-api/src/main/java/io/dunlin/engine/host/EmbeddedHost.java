@@ -63,7 +63,7 @@ public final class EmbeddedHost implements EngineHost {
     }
 
     @Override
-    public void log(String line) {
-        log.accept(line);
+    public Consumer<String> log() {
+        return log;
     }
 }

@@ -4,6 +4,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The node behind an Engine API socket. The socket outlives the node, which restarts, joins swarms and leaves them, so a
@@ -31,8 +32,8 @@ public interface EngineHost {
     /** Returns the socket of the container engine that the node uses, or empty if there is none at the moment. */
     Optional<Path> engineSocket();
 
-    /** Writes a line to the node's log. */
-    void log(String line);
+    /** Returns the listener for the node's events. */
+    Consumer<String> log();
 
     /**
      * Returns the swarm for a request that only a manager can answer.

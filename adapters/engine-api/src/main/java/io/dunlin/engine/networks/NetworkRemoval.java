@@ -7,6 +7,7 @@ import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 
 /** Removes swarm networks together with their automatic stand-ins on this host. Other hosts delete their own. */
 record NetworkRemoval(EngineHost host, HostEngine engine) {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkRemoval.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final int MAX_ATTEMPTS = 20;
 
@@ -67,7 +69,7 @@ record NetworkRemoval(EngineHost host, HostEngine engine) {
                 // The engine refuses while the tasks of a removed service are stopping. The driver deletes it later.
                 var _ = delete(standIn.id(), version);
             } catch (IOException e) {
-                host.log("cannot delete the Docker network " + standIn.name() + ": " + e.getMessage());
+                LOG.warn(host.log(), "cannot delete the Docker network " + standIn.name() + ": " + e.getMessage());
             }
         }
     }

@@ -3,6 +3,7 @@ package io.dunlin.engine.server;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.wire.MalformedMessageException;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.swarm.SwarmException;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 
 /** Turns exceptions into Docker's error answers, and logs the unexpected ones. Thread-safe. */
 final class Failures {
+    private static final PrintableLog LOG = PrintableLog.of(Failures.class);
+
     /** Clients retry an update when they find these words in the message. */
     private static final String OUT_OF_SEQUENCE = "update out of sequence";
 
@@ -82,7 +85,9 @@ final class Failures {
             logged.clear();
         }
         if (logged.add(failure.getClass().getName() + place)) {
-            log.accept("Engine API: " + what + " failed with " + PrintableText.of(failure.toString()) + " at " + place);
+            LOG.error(
+                    log,
+                    "Engine API: " + what + " failed with " + PrintableText.of(failure.toString()) + " at " + place);
         }
     }
 }

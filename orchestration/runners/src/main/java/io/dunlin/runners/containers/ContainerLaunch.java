@@ -2,6 +2,7 @@ package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
 
 /** Starts one run of a task. If a step fails, the earlier steps are undone. Used once. */
 final class ContainerLaunch {
+    private static final PrintableLog LOG = PrintableLog.of(ContainerLaunch.class);
+
     private final HostEngine host;
     private final TaskEngine engine;
     private final Optional<DockerPlugin> driver;
@@ -56,8 +59,10 @@ final class ContainerLaunch {
                 try {
                     step.close();
                 } catch (IOException | RuntimeException failure) {
-                    log.accept("cannot clean up after the failed start of task " + task.name() + ": "
-                            + failure.getMessage());
+                    LOG.warn(
+                            log,
+                            "cannot clean up after the failed start of task " + task.name() + ": "
+                                    + failure.getMessage());
                 }
             }
             if (wasInterrupted) {

@@ -1,6 +1,8 @@
 package io.dunlin.runners.containers;
 
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ContainerTasks implements TaskRunner, NodeExtension {
+    private static final PrintableLog LOG = PrintableLog.of(ContainerTasks.class);
+
     /** The number of polls after which the engine's labels are read again, since a reload can change them. */
     private static final int POLLS_PER_LABEL_UPDATE = 12;
 
@@ -55,7 +59,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     private volatile Optional<Path> engineApi = Optional.empty();
 
-    private volatile Consumer<String> log = _ -> {};
+    private volatile Consumer<String> log = DefaultListener.PLAIN;
     private volatile @Nullable DockerPlugin plugin;
     private @Nullable HostEngine found; // guarded by this
 
@@ -123,7 +127,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     private synchronized HostEngine host() throws IOException {
         if (found == null) {
-            found = HostEngine.find(sockets, directory, engineApi, message -> log.accept(message));
+            found = HostEngine.find(sockets, directory, engineApi, log);
         }
         return found;
     }
@@ -146,7 +150,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             }
         } catch (IOException e) {
             polls.set(0);
-            log.accept("cannot synchronize with the container engine: " + e.getMessage());
+            LOG.warn(log, "cannot synchronize with the container engine: " + e.getMessage());
         }
         return Optional.empty();
     }

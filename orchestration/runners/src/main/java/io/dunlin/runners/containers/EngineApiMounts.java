@@ -1,5 +1,6 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerProcess;
 import io.dunlin.runners.containers.engine.TaskEngine;
@@ -29,6 +30,8 @@ import java.util.stream.Stream;
  * directory would survive the restart by itself, but cannot be created in a read-only root file system or under a tmpfs.
  */
 final class EngineApiMounts {
+    private static final PrintableLog LOG = PrintableLog.of(EngineApiMounts.class);
+
     /** Matches a path, or a mount in the form {@code SOURCE:TARGET}. */
     private static final Predicate<String> DOCKER_SOCKET =
             Pattern.compile("/+(var/+)?run/+docker\\.sock(:.*)?").asMatchPredicate();
@@ -103,8 +106,10 @@ final class EngineApiMounts {
             return;
         }
         if (socket.isEmpty()) {
-            log.accept("container " + container.name()
-                    + " has lost its Docker socket, because this node does not serve the Engine API");
+            LOG.warn(
+                    log,
+                    "container " + container.name()
+                            + " has lost its Docker socket, because this node does not serve the Engine API");
         }
         containers.put(container.id(), new Mounted(container, pid, spec, inode));
         refresh();
@@ -145,13 +150,15 @@ final class EngineApiMounts {
      */
     private void restart(Mounted mounted, IOException cause) {
         String name = mounted.container().name();
-        log.accept("killing container " + name + ", because the Engine API socket cannot be mounted in it again: "
-                + cause.getMessage());
+        LOG.warn(
+                log,
+                "killing container " + name + ", because the Engine API socket cannot be mounted in it again: "
+                        + cause.getMessage());
         Thread.ofVirtual().name("dunlin-container-kill").start(() -> {
             try {
                 engine.kill(mounted.container());
             } catch (IOException e) {
-                log.accept("cannot kill container " + name + ": " + e.getMessage());
+                LOG.warn(log, "cannot kill container " + name + ": " + e.getMessage());
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.TaskEngine;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 
 /** Retires the containers of finished runs, and limits how many of them are kept for their logs. Thread-safe. */
 final class FinishedRuns {
+    private static final PrintableLog LOG = PrintableLog.of(FinishedRuns.class);
+
     static final int MAX_PER_TASK = 5;
     static final int MAX_PER_NODE = 100;
 
@@ -49,7 +52,7 @@ final class FinishedRuns {
                 stuck.retainAll(all.stream().map(Container::id).toList());
                 surplus(all).forEach(this::remove);
             } catch (IOException e) {
-                log.accept("cannot list the finished containers: " + e.getMessage());
+                LOG.warn(log, "cannot list the finished containers: " + e.getMessage());
             }
         }
     }
@@ -61,7 +64,7 @@ final class FinishedRuns {
             stuck.remove(container.id());
         } catch (IOException e) {
             if (stuck.add(container.id())) {
-                log.accept("cannot remove the finished container " + container.name() + ": " + e.getMessage());
+                LOG.warn(log, "cannot remove the finished container " + container.name() + ": " + e.getMessage());
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -13,6 +13,8 @@ import java.util.Optional;
  * programs keep their view of the host's processes.
  */
 final class PidNamespaces {
+    private static final PrintableLog LOG = PrintableLog.of(PidNamespaces.class);
+
     private PidNamespaces() {}
 
     /** Returns whether the user's programs need a PID namespace, and this host allows one. Warns if it does not. */
@@ -29,12 +31,11 @@ final class PidNamespaces {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            System.getLogger("io.dunlin.node.OverlayNode")
-                    .log(
-                            Level.WARNING,
-                            "program tasks of the same user can read each other's secrets, because this host allows no"
-                                    + " PID namespace (" + e.getMessage() + "): give each service its own --user,"
-                                    + " or add \"pid\" to RestrictNamespaces in the systemd unit");
+            LOG.warn(
+                    "program tasks of the same user can read each other's secrets, because this host allows no"
+                            + " PID namespace ({}): give each service its own --user,"
+                            + " or add \"pid\" to RestrictNamespaces in the systemd unit",
+                    e.getMessage());
             return false;
         }
     }

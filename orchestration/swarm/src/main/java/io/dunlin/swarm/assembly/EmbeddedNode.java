@@ -1,5 +1,7 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
@@ -13,12 +15,15 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 
 /**
  * Bundles an overlay node with its network reconciler and its swarm agent, so that an application can start and close
  * them together. Thread-safe.
  */
 public final class EmbeddedNode implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(EmbeddedNode.class);
+
     private final OverlayNode node;
     private final SwarmAgent.Settings settings;
     private final NetworkReconciler reconciler;
@@ -39,12 +44,13 @@ public final class EmbeddedNode implements Closeable {
      */
     public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
         var reconcileLoop = new ReconcileLoop();
-        var reconcilerLog = new QueuedLog(settings.log());
+        var queuedLog = new QueuedLog(settings.log());
+        Consumer<String> reconcilerLog = settings.log() instanceof DefaultListener ? settings.log() : queuedLog;
         this.node = node;
         this.settings = settings;
         this.reconciler = NetworkReconciler.shared(node, reconcileLoop, reconcilerLog);
         this.agent = agents.start(node, reconciler, settings);
-        resources.push(reconcilerLog);
+        resources.push(queuedLog);
         resources.push(membership);
         resources.push(node::close);
         resources.push(reconcileLoop::close);
@@ -109,7 +115,7 @@ public final class EmbeddedNode implements Closeable {
         try {
             tasks.close();
         } catch (InterruptedIOException e) {
-            settings.log().accept(String.valueOf(e.getMessage()));
+            LOG.warn(settings.log(), String.valueOf(e.getMessage()));
         } finally {
             closeResources();
         }

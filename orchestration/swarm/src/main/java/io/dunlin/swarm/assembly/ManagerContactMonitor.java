@@ -2,6 +2,7 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
  * affected by the outage.
  */
 final class ManagerContactMonitor implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(ManagerContactMonitor.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The polling interval while there is no problem. It delays only the log line, not the node's status. */
@@ -34,12 +36,14 @@ final class ManagerContactMonitor implements AutoCloseable {
                     if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
                         isOwnManager = error.equals(membership.managerProblem());
                         boolean isOver = membership.isTemporary() && membership.isRemoved();
-                        log.accept(
+                        LOG.warn(
+                                log,
                                 (isOwnManager || isOver ? "" : "this node keeps running without its swarm's managers: ")
                                         + error);
                     } else if (error.isEmpty()) {
                         if (failedPolls > TOLERATED_POLLS) {
-                            log.accept(
+                            LOG.info(
+                                    log,
                                     isOwnManager
                                             ? "this node's manager has recovered"
                                             : "contact with the swarm's managers is restored");

@@ -7,6 +7,7 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.Endpoint;
@@ -25,6 +26,8 @@ import java.util.function.Consumer;
  * node; networks are imported only on a manager.
  */
 record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log) {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkImporter.class);
+
     void importState(OverlayNode node) throws IOException {
         for (OverlayNetwork network : node.networks()) {
             importNetwork(network);
@@ -88,7 +91,7 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
      */
     private void logRejection(String what, Outcome outcome) {
         if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
-            log.accept(what + " could not be imported into the swarm: " + text);
+            LOG.warn(log, what + " could not be imported into the swarm: " + text);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.swarm.assembly;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.vxlan.wire.Vni;
@@ -19,6 +20,8 @@ import java.util.function.Consumer;
  * the next deployment would otherwise be attached to the old network. Thread-safe.
  */
 final class ReplacedNetworks {
+    private static final PrintableLog LOG = PrintableLog.of(ReplacedNetworks.class);
+
     private final ClusterMember membership;
     private final NetworkReconciler reconciler;
     private final Consumer<String> log;
@@ -85,7 +88,7 @@ final class ReplacedNetworks {
         boolean isSame = new Vni(current.vni()).equals(open.spec().vni())
                 && ids.computeIfAbsent(open, _ -> current.id()).equals(current.id());
         if (!isSame) {
-            log.accept("network " + current.name() + " was removed and created again: leaving the old one");
+            LOG.info(log, "network " + current.name() + " was removed and created again: leaving the old one");
             reconciler.evict(open);
         }
     }

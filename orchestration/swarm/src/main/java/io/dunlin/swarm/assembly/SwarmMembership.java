@@ -8,6 +8,7 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.LinkOptions;
@@ -52,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Steps 3 and 4 are repeated for each restart of the overlay node.
  */
 public final class SwarmMembership implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmMembership.class);
+
     /** The maximum time to wait for the managers to commit a change or to send assignments. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -183,8 +186,9 @@ public final class SwarmMembership implements Closeable {
      */
     public void awaitLostAssignments() throws IOException {
         if (membership.assignments().isEmpty() && !settings.isTemporary()) {
-            settings.log()
-                    .accept("node " + settings.name()
+            LOG.warn(
+                    settings.log(),
+                    "node " + settings.name()
                             + " is waiting for its assignments from the swarm's managers: "
                             + directory.resolve("node/news")
                             + " is missing or corrupt, so they must resend it");

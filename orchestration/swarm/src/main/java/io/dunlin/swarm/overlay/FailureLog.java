@@ -1,5 +1,6 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -15,6 +16,8 @@ import java.util.function.Consumer;
  * retries, and remains listed until the failed operation succeeds. Thread-safe.
  */
 public final class FailureLog {
+    private static final PrintableLog LOG = PrintableLog.of(FailureLog.class);
+
     /** The maximum number of listed failures, and also the maximum number of log lines kept for deduplication. */
     private static final int MAX_ENTRIES = 1000;
 
@@ -63,7 +66,7 @@ public final class FailureLog {
     public void raise(String activity, String reason) {
         String line = activity + ": " + reason;
         if (remember(activity, line)) {
-            log.accept(line);
+            LOG.warn(log, line);
         }
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingException;
 import io.dunlin.ipsec.rotation.KeyRingFile;
@@ -13,6 +14,8 @@ import java.util.function.Consumer;
 
 /** Derives an overlay node's settings from its swarm. */
 public final class SwarmSettings {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmSettings.class);
+
     /** The name of the key ring file in the swarm's state directory. */
     private static final String RING = "ring";
 
@@ -35,7 +38,8 @@ public final class SwarmSettings {
             new KeyRingFile(ring).read().ifPresent(KeyRing::close);
         } catch (KeyRingException e) {
             Files.delete(ring);
-            log.accept(
+            LOG.warn(
+                    log,
                     "discarded the corrupt " + e.getMessage() + ". The node will fetch the keys from the swarm again");
         }
         return ring;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.EngineException;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
@@ -20,6 +21,8 @@ import java.util.function.Consumer;
 
 /** Pulls the images of tasks, and reads their health checks. Thread-safe; all calls block. */
 public record Images(TaskEngine engine) {
+    private static final PrintableLog LOG = PrintableLog.of(Images.class);
+
     /** The timeout for pulling an image, which allows for large images and slow registries. */
     private static final Duration PULL_TIMEOUT = Duration.ofMinutes(30);
 
@@ -43,7 +46,7 @@ public record Images(TaskEngine engine) {
             if (!isLocal || Thread.currentThread().isInterrupted()) {
                 throw e;
             }
-            log.accept("task " + task.name() + " uses the local image: " + e.getMessage());
+            LOG.warn(log, "task " + task.name() + " uses the local image: " + e.getMessage());
         }
     }
 

@@ -6,6 +6,7 @@ import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread runs the rounds. The lock is not held while a runner is called, so {@link #close} never waits for one.
  */
 final class LocalTasks {
+    private static final PrintableLog LOG = PrintableLog.of(LocalTasks.class);
+
     private final ClusterMember member;
     private final ReadyRunners runners;
     private final TaskCleaner cleaner;
@@ -257,9 +260,9 @@ final class LocalTasks {
                 onChanged.run();
             });
             if (task.isWanted()) {
-                environment
-                        .log()
-                        .accept("starting a task of service " + assignment.service() + ": " + assignment.spec());
+                LOG.info(
+                        environment.log(),
+                        "starting a task of service " + assignment.service() + ": " + assignment.spec());
             }
             added.update(round.view(), task, local.ports);
             added.start();
@@ -273,9 +276,9 @@ final class LocalTasks {
         String kind = task.spec().kind();
         Optional<TaskRunner> runner = runners.find(kind);
         if (runner.isEmpty() && local.reported.isEmpty()) {
-            environment
-                    .log()
-                    .accept("a task of service " + task.service() + " may still be running unsupervised, because this"
+            LOG.warn(
+                    environment.log(),
+                    "a task of service " + task.service() + " may still be running unsupervised, because this"
                             + " node was restarted without a runner for tasks of kind " + kind
                             + ": restart the node with that runner to adopt or stop the task");
         }

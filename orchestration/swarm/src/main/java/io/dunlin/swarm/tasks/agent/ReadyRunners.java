@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.AgentEnvironment;
@@ -18,6 +19,8 @@ import java.util.TreeMap;
  * thread-safe.
  */
 final class ReadyRunners {
+    private static final PrintableLog LOG = PrintableLog.of(ReadyRunners.class);
+
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** How long a runner may be unavailable before its tasks are rescheduled. */
@@ -144,14 +147,14 @@ final class ReadyRunners {
         String tasks = "tasks of kind " + each.runner.kind();
         if (reason.isEmpty()) {
             if (each.hasBeenReady && each.state != State.READY) {
-                environment.log().accept("this node can run " + tasks + " again");
+                LOG.info(environment.log(), "this node can run " + tasks + " again");
             }
             each.state = State.READY;
             each.hasBeenReady = true;
         } else if (each.state == State.UNKNOWN || each.state == State.READY) {
-            environment
-                    .log()
-                    .accept("this node cannot run " + tasks + (each.hasBeenReady ? ": " : " yet: ") + reason.get());
+            LOG.warn(
+                    environment.log(),
+                    "this node cannot run " + tasks + (each.hasBeenReady ? ": " : " yet: ") + reason.get());
             each.state = State.UNAVAILABLE;
             each.unavailableSince = environment.now();
         } else if (environment.now() - each.unavailableSince

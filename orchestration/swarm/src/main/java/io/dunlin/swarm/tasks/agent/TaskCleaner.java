@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.util.function.Consumer;
  * when the task leaves its service's history. Confined to the agent's thread.
  */
 final class TaskCleaner {
+    private static final PrintableLog LOG = PrintableLog.of(TaskCleaner.class);
+
     private final ReadyRunners runners;
     private final FailureLog failures;
     private final Consumer<String> log;
@@ -80,7 +83,7 @@ final class TaskCleaner {
         try {
             runner.forget(task);
         } catch (IOException | RuntimeException e) {
-            log.accept("cannot clean up after task " + task + ": " + e.getMessage());
+            LOG.warn(log, "cannot clean up after task " + task + ": " + e.getMessage());
             unswept.add(runner.kind());
         }
     }

@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.background.RestartingLoop;
@@ -66,6 +67,8 @@ import java.util.stream.Stream;
  * {@link #failures} until its cause is resolved.
  */
 public final class Orchestrator implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(Orchestrator.class);
+
     /** The minimum interval between reconciliation rounds. A converged swarm needs none until something changes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -366,11 +369,13 @@ public final class Orchestrator implements AutoCloseable {
         Optional<UpdateProgress> progress = UpdateProgress.of(after);
         if (!Objects.equals(
                 before.settings().get(ServiceEntry.RUN), after.settings().get(ServiceEntry.RUN))) {
-            log.accept("service " + after.name()
-                    + " is being rolled back to its previous specification because its new tasks are failing");
+            LOG.warn(
+                    log,
+                    "service " + after.name()
+                            + " is being rolled back to its previous specification because its new tasks are failing");
         } else if (!progress.equals(UpdateProgress.of(before))) {
             progress.filter(each -> each.state().isPaused())
-                    .ifPresent(each -> log.accept("service " + after.name() + ": " + each.message()));
+                    .ifPresent(each -> LOG.warn(log, "service " + after.name() + ": " + each.message()));
         }
     }
 
@@ -387,7 +392,7 @@ public final class Orchestrator implements AutoCloseable {
         for (Map.Entry<String, String> each : step.waiting().entrySet()) {
             if (!each.getValue().equals(waiting.get(each.getKey()))
                     && !step.errors().containsKey(each.getKey())) {
-                log.accept("service " + name(manager, each.getKey()) + ": " + each.getValue());
+                LOG.info(log, "service " + name(manager, each.getKey()) + ": " + each.getValue());
             }
         }
         waiting = step.waiting();

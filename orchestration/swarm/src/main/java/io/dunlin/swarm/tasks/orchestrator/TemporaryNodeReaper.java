@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TokenEntry;
+import io.dunlin.gossip.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -26,6 +27,8 @@ import java.util.stream.Collectors;
  * them is replicated. Not thread-safe.
  */
 final class TemporaryNodeReaper {
+    private static final PrintableLog LOG = PrintableLog.of(TemporaryNodeReaper.class);
+
     /** How long a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
     static final Duration GRACE = Duration.ofSeconds(15);
 
@@ -74,7 +77,8 @@ final class TemporaryNodeReaper {
         for (NodeEntry node : vanished) {
             if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= GRACE.toNanos()
                     && leader.change(new Command.RemoveTemporaryNode(node.id())) instanceof Outcome.Done) {
-                log.accept(
+                LOG.info(
+                        log,
                         "removed temporary node " + node.name() + " (" + node.id() + "), which has stopped responding");
             }
         }
@@ -82,8 +86,10 @@ final class TemporaryNodeReaper {
                 .filter(each -> each.isExpired(host.clock()))
                 .toList())) {
             if (leader.change(new Command.RevokeToken(token.id())) instanceof Outcome.Done) {
-                log.accept("removed token " + token.name() + " (" + token.id()
-                        + ") and its nodes, because it has expired");
+                LOG.info(
+                        log,
+                        "removed token " + token.name() + " (" + token.id()
+                                + ") and its nodes, because it has expired");
             }
         }
         if (!isRotationDue(leader, Duration.ZERO)) {

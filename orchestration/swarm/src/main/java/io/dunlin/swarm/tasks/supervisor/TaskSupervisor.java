@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
@@ -34,6 +35,7 @@ import java.util.function.BooleanSupplier;
  * so that until then a later agent can still read its exit code.
  */
 public final class TaskSupervisor {
+    private static final PrintableLog LOG = PrintableLog.of(TaskSupervisor.class);
     private static final Duration POSTPONE_STEP = Duration.ofSeconds(1);
     private static final int MAX_POSTPONE_STEPS = 5;
     private static final Duration INDEFINITELY = Duration.ofDays(1);
@@ -205,7 +207,9 @@ public final class TaskSupervisor {
         } catch (InterruptedException _) {
             // The supervisor was released, or the host is shutting down and the task could not be stopped.
         } catch (RuntimeException | Error e) {
-            log("cannot be supervised: " + FailureLog.describe(e));
+            LOG.warn(
+                    environment.log(),
+                    "task " + assignment.name() + " cannot be supervised: " + FailureLog.describe(e));
             onAbandoned.run();
         }
     }
@@ -224,7 +228,7 @@ public final class TaskSupervisor {
         await(this::isStopRequested, Optional.empty());
         if (hasStopped && (isUnwanted || !isComplete)) {
             status.report(TaskPhase.ENDED, lastResult);
-            environment.log().accept("a task of service " + assignment.service() + " has stopped on this node");
+            LOG.info(environment.log(), "a task of service " + assignment.service() + " has stopped on this node");
         }
         return hasStopped;
     }
@@ -362,9 +366,5 @@ public final class TaskSupervisor {
             }
             wakeup.sleep(left);
         }
-    }
-
-    private void log(String predicate) {
-        environment.log().accept("task " + assignment.name() + " " + predicate);
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.swarm.tasks.supervisor;
 
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.Assignment;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.function.BooleanSupplier;
  * supervisor has been released, a failure throws {@link InterruptedException} and is not reported.
  */
 final class TaskTeardown {
+    private static final PrintableLog LOG = PrintableLog.of(TaskTeardown.class);
     private static final Duration STOP_RETRY_INTERVAL = Duration.ofMillis(500);
 
     /** The maximum number of attempts to stop a task during host shutdown. */
@@ -83,8 +85,8 @@ final class TaskTeardown {
     }
 
     private void log(String problem, Exception cause) {
-        context.environment()
-                .log()
-                .accept("task " + assignment.name() + " " + problem + ": " + FailureLog.describe(cause));
+        LOG.warn(
+                context.environment().log(),
+                "task " + assignment.name() + " " + problem + ": " + FailureLog.describe(cause));
     }
 }

@@ -1,0 +1,26 @@
+package io.dunlin.gossip.log;
+
+import java.util.function.Consumer;
+
+/**
+ * The listener for the events of a node whose application has set none. {@link PrintableLog} recognizes it, and logs each
+ * event through SLF4J, with its level and under the name of the class that reports it. Wrapping this listener in another
+ * one loses both.
+ *
+ * @param prefix the start of each line, which tells the nodes of one JVM apart
+ */
+public record DefaultListener(String prefix) implements Consumer<String> {
+    /** The listener for lines that need no prefix. */
+    public static final DefaultListener PLAIN = new DefaultListener("");
+
+    private static final PrintableLog LOG = PrintableLog.of(DefaultListener.class);
+
+    public static DefaultListener of(String node) {
+        return new DefaultListener("node " + node + ": ");
+    }
+
+    @Override
+    public void accept(String line) {
+        LOG.info(this, line);
+    }
+}
