@@ -31,6 +31,7 @@
 
   <modules>
     <module>packaging/bom</module>
+    <module>tools/class-files</module>
     <module>vxlan-core</module>
     <module>gossip</module>
     <module>ipsec-gcm</module>
@@ -61,6 +62,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
+    <!-- The oldest Java that runs a module's classes. -->
+    <java.minimum>21</java.minimum>
     <format>check</format>
     <format.skip>true</format.skip>
     <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
@@ -73,6 +76,7 @@
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
 
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.9.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -419,12 +423,11 @@
 
   <profiles>
     <profile>
-      <!-- The jar plugin reads module-info.class with the jar tool of Maven's own JVM, and JDK 17 cannot read Java
-           25 class files. So this one file is recompiled for release 17 (docs/adr/0002). -->
-      <id>module-info</id>
+      <!-- Lowers the version of each module's class files to java.minimum (docs/adr/0066). -->
+      <id>class-files</id>
       <activation>
         <file>
-          <exists>${basedir}/src/main/java/module-info.java</exists>
+          <exists>${basedir}/src</exists>
         </file>
       </activation>
       <build>
@@ -433,50 +436,38 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <version>3.2.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>io.dunlin</groupId>
+                <artifactId>dunlin-class-files</artifactId>
+                <version>${project.version}</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
-                <id>module-info-is-stale</id>
+                <id>lower-classes</id>
                 <phase>process-classes</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <!-- Skipped if nothing was compiled, because a changed class would cause the tests to be
-                       recompiled. -->
-                  <target xmlns:unless="ant:unless">
-                    <uptodate property="module-info.is.done" targetfile="${project.build.directory}/module-info.done">
-                      <srcfiles dir="${project.build.outputDirectory}" includes="**/*.class" excludes="module-info.class" />
-                    </uptodate>
-                    <touch unless:set="module-info.is.done" file="${project.build.outputDirectory}/module-info.class" millis="0" />
-                    <touch unless:set="module-info.is.done" file="${project.build.directory}/module-info.done" />
+                  <target>
+                    <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
+                    <lower directory="${project.build.outputDirectory}" release="${java.minimum}" />
                   </target>
                 </configuration>
               </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
               <execution>
-                <id>module-info</id>
-                <phase>process-classes</phase>
+                <id>lower-test-classes</id>
+                <phase>process-test-classes</phase>
                 <goals>
-                  <goal>compile</goal>
+                  <goal>run</goal>
                 </goals>
                 <configuration>
-                  <release>17</release>
-                  <proc>none</proc>
-                  <useIncrementalCompilation>false</useIncrementalCompilation>
-                  <includes>
-                    <include>module-info.java</include>
-                  </includes>
-                  <!-- The first compilation has already analyzed this file. -->
-                  <compilerArgs combine.self="override">
-                    <arg>-J-XX:TieredStopAtLevel=1</arg>
-                    <arg>-J-XX:+UseSerialGC</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths combine.self="override" />
+                  <target>
+                    <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
+                    <lower directory="${project.build.testOutputDirectory}" release="${java.minimum}" />
+                  </target>
                 </configuration>
               </execution>
             </executions>

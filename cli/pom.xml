@@ -9,6 +9,9 @@
   <artifactId>cli</artifactId>
   <name>Dunlin: overlay-node</name>
   <description>The command line, overlay-node</description>
+  <properties>
+    <java.minimum>25</java.minimum>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

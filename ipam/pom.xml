@@ -51,7 +51,7 @@
     <profile>
       <!-- Extends the parent's profile with twenty times as many random histories: ten million requests to one
            pool, and two million for subnets.
-               mvn -Plong -pl ipam verify    # five minutes -->
+               mvn -Plong -pl ipam -am verify    # five minutes -->
       <id>long</id>
       <build>
         <plugins>
@@ -71,8 +71,8 @@
       <!-- Mutation testing: each of about a thousand changes to the code must fail a test. docs/adr/0019 lists the
            survivors. Maven itself must run on JDK 25, because Pitest runs the tests in Maven's JDK. It takes 5 to
            10 minutes and writes target/pit-reports.
-               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam verify
-               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam verify -Dpit.classes='io.dunlin.ipam.Cell*' -->
+               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam -am verify
+               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam -am verify -Dpit.classes='io.dunlin.ipam.Cell*' -->
       <id>pit</id>
       <properties>
         <pit.classes>io.dunlin.ipam.*</pit.classes>

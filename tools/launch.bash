@@ -54,7 +54,7 @@ stale() {
     [ ! -e "$home/$module/target/.build-began" ] || return 0 # An interrupted build may have left a truncated jar.
     [ -z "${with_agent:-}" ] || [ -f "$home/$AGENT_JAR" ] || return 0
     local sources=("$home/pom.xml") other
-    for other in "$home"/*/ "$home"/{adapters,orchestration}/*/ "$home"/testing/testkit/; do
+    for other in "$home"/*/ "$home"/{adapters,orchestration}/*/ "$home"/{testing/testkit,tools/class-files}/; do
         case $module:$other in
             benchmarks:*/cli/ | benchmarks:*/examples/ | examples:*/benchmarks/) continue ;; # Not a dependency.
         esac

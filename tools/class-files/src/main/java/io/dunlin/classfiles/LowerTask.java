@@ -1,0 +1,48 @@
+package io.dunlin.classfiles;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Lowers the class files in a directory in place. Files that are old enough already are not touched. */
+public final class LowerTask {
+    /** The jar plugin reads module descriptors with the jar tool of Maven's JVM (docs/adr/0002). */
+    private static final int MODULE_INFO_RELEASE = 17;
+
+    private Path directory = Path.of("");
+    private int release;
+
+    public void setDirectory(File directory) {
+        this.directory = directory.toPath();
+    }
+
+    public void setRelease(int release) {
+        this.release = release;
+    }
+
+    public void execute() throws IOException {
+        for (Path file : classFilesIn(directory)) {
+            int wanted = file.endsWith("module-info.class") ? MODULE_INFO_RELEASE : release;
+            byte[] classFile = Files.readAllBytes(file);
+            if (Lowering.releaseOf(classFile) > wanted) {
+                // The compiler plugin recompiles whatever depends on a file with a new time.
+                FileTime compiled = Files.getLastModifiedTime(file);
+                Files.write(file, Lowering.lower(classFile, wanted));
+                Files.setLastModifiedTime(file, compiled);
+            }
+        }
+    }
+
+    static List<Path> classFilesIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".class")).sorted().toList();
+        }
+    }
+}
