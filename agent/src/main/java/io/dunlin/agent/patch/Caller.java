@@ -3,6 +3,7 @@ package io.dunlin.agent.patch;
 import io.dunlin.agent.patch.bytecode.Patcher;
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,11 +20,21 @@ public final class Caller {
     private static final ClassLoader AGENT = Caller.class.getClassLoader();
     private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
 
-    /** Hidden frames count, because a method reference such as {@code SocketChannel::open} has no other frame. */
-    private static final StackWalker WALKER = StackWalker.getInstance(
-            Set.of(Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES), 12);
+    /**
+     * Shows the class of every frame. Hidden frames count, because a method reference such as {@code SocketChannel::open}
+     * has no other frame.
+     */
+    public static final StackWalker WALKER = StackWalker.getInstance(walkerOptions(), 12);
 
     private Caller() {}
+
+    private static Set<Option> walkerOptions() {
+        Set<Option> options = EnumSet.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES);
+        if (Runtime.version().feature() >= 22) {
+            options.add(Option.valueOf("DROP_METHOD_INFO")); // This makes a walk cheaper.
+        }
+        return options;
+    }
 
     /**
      * Returns whether the patched method was called, directly or through the JDK, by code in the agent's class loader.

@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Streams and file transfers are patched too, because the JDK handles a foreign channel worse than its own.
  */
 final class ChannelPatches implements PatchGroup {
-    private static final Patch SELECTABLE =
-            Patch.after("java.nio.channels.spi.SelectorProvider.provider()Ljava/nio/channels/spi/SelectorProvider;");
-    private static final Patch ASYNCHRONOUS = Patch.after("java.nio.channels.spi.AsynchronousChannelProvider.provider()"
-            + "Ljava/nio/channels/spi/AsynchronousChannelProvider;");
-    private static final Patch INPUT_STREAM = Patch.before(
-            "java.nio.channels.Channels.newInputStream(Ljava/nio/channels/ReadableByteChannel;)Ljava/io/InputStream;");
+    private static final Patch SELECTABLE = Patch.after(
+            "static java.nio.channels.spi.SelectorProvider.provider()Ljava/nio/channels/spi/SelectorProvider;");
+    private static final Patch ASYNCHRONOUS = Patch.after("static java.nio.channels.spi.AsynchronousChannelProvider"
+            + ".provider()Ljava/nio/channels/spi/AsynchronousChannelProvider;");
+    private static final Patch INPUT_STREAM = Patch.before("static java.nio.channels.Channels"
+            + ".newInputStream(Ljava/nio/channels/ReadableByteChannel;)Ljava/io/InputStream;");
 
     /** The JDK gets here after it has checked the arguments and found that it has no faster way. */
     private static final Patch TRANSFER = Patch.before(
-            "sun.nio.ch.FileChannelImpl.transferToArbitraryChannel(JJLjava/nio/channels/WritableByteChannel;)J");
+                    "sun.nio.ch.FileChannelImpl.transferToArbitraryChannel(JJLjava/nio/channels/WritableByteChannel;)J")
+            .using("java.nio.channels.WritableByteChannel.write")
+            .calledBy("sun.nio.ch.FileChannelImpl.transferTo");
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {

@@ -32,12 +32,13 @@ final class InterfacePatches implements PatchGroup {
     private static final int INDEX = 0;
 
     private static final String TYPE = "java.net.NetworkInterface.";
+    private static final String STATIC = "static " + TYPE;
     private static final String RESULT = "Ljava/net/NetworkInterface;";
-    private static final Patch ENUMERATION = Patch.after(TYPE + "getNetworkInterfaces()Ljava/util/Enumeration;");
-    private static final Patch STREAM = Patch.after(TYPE + "networkInterfaces()Ljava/util/stream/Stream;");
-    private static final Patch BY_NAME = Patch.before(TYPE + "getByName(Ljava/lang/String;)" + RESULT);
-    private static final Patch BY_INDEX = Patch.before(TYPE + "getByIndex(I)" + RESULT);
-    private static final Patch BY_ADDRESS = Patch.before(TYPE + "getByInetAddress(Ljava/net/InetAddress;)" + RESULT);
+    private static final Patch ENUMERATION = Patch.after(STATIC + "getNetworkInterfaces()Ljava/util/Enumeration;");
+    private static final Patch STREAM = Patch.after(STATIC + "networkInterfaces()Ljava/util/stream/Stream;");
+    private static final Patch BY_NAME = Patch.before(STATIC + "getByName(Ljava/lang/String;)" + RESULT);
+    private static final Patch BY_INDEX = Patch.before(STATIC + "getByIndex(I)" + RESULT);
+    private static final Patch BY_ADDRESS = Patch.before(STATIC + "getByInetAddress(Ljava/net/InetAddress;)" + RESULT);
 
     // These methods would ask the kernel about the interface.
     private static final Patch UP = Patch.before(TYPE + "isUp()Z");

@@ -24,13 +24,22 @@ import org.jspecify.annotations.Nullable;
  * names keep the JDK's cache settings and the application's own resolver provider.
  */
 final class NamePatches implements PatchGroup {
-    private static final String INET_ADDRESS = "java.net.InetAddress.";
-    private static final Patch FORWARD =
-            Patch.before(INET_ADDRESS + "getAllByName(Ljava/lang/String;)[Ljava/net/InetAddress;");
-    private static final Patch REVERSE =
-            Patch.before(INET_ADDRESS + "getHostFromNameService(Ljava/net/InetAddress;)Ljava/lang/String;");
-    private static final Patch LOCAL_HOST = Patch.before(INET_ADDRESS + "getLocalHost()Ljava/net/InetAddress;");
-    private static final Patch REACHABLE = Patch.before(INET_ADDRESS + "isReachable(Ljava/net/NetworkInterface;II)Z");
+    private static final int JDK = Runtime.version().feature();
+    private static final String TYPE = "java.net.InetAddress.";
+    private static final String STATIC = "static " + TYPE;
+    private static final Patch FORWARD = Patch.before(
+                    STATIC + "getAllByName(Ljava/lang/String;)[Ljava/net/InetAddress;")
+            .calledBy(TYPE + "getByName");
+
+    /** Until JDK 24 disabled the security manager, a second parameter said whether to ask it. */
+    private static final Patch REVERSE = Patch.before(STATIC + "getHostFromNameService(Ljava/net/InetAddress;"
+                    + (JDK < 24 ? "Z" : "") + ")Ljava/lang/String;")
+            .using(JDK < 18 ? TYPE + "nameService" : TYPE + "resolver")
+            .calledBy(TYPE + "getHostName", TYPE + "getCanonicalHostName");
+
+    private static final Patch LOCAL_HOST = Patch.before(STATIC + "getLocalHost()Ljava/net/InetAddress;");
+    private static final Patch REACHABLE =
+            Patch.before(TYPE + "isReachable(Ljava/net/NetworkInterface;II)Z").calledBy(TYPE + "isReachable");
 
     private static final int ECHO_PORT = 7;
 

@@ -1,14 +1,13 @@
 package io.dunlin.agent.sockets;
 
+import io.dunlin.agent.patch.Caller;
 import java.io.IOException;
-import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
-import java.util.Set;
 
 /**
  * A view of a default proxy selector that the program has installed, which selects no proxy for the overlay. Only the
@@ -16,10 +15,6 @@ import java.util.Set;
  */
 final class OverlayBypass extends ProxySelector {
     static final List<Proxy> DIRECT = List.of(Proxy.NO_PROXY);
-
-    /** Hidden frames count, because {@code HttpClient} asks for the default selector through a method reference. */
-    private static final StackWalker WALKER = StackWalker.getInstance(
-            Set.of(Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES));
 
     private final ProxySelector installed;
     private final SocketRouter router;
@@ -31,7 +26,7 @@ final class OverlayBypass extends ProxySelector {
 
     /** Returns whether the running call of {@link ProxySelector#getDefault} comes from a client in the JDK. */
     static boolean isAskedByJdkClient() {
-        return WALKER.walk(stack -> stack.map(StackFrame::getDeclaringClass)
+        return Caller.WALKER.walk(stack -> stack.map(StackFrame::getDeclaringClass)
                 .dropWhile(type -> type != ProxySelector.class)
                 .skip(1)
                 .findFirst()

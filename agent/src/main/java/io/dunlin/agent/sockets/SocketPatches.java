@@ -9,6 +9,7 @@ import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.datagram.DatagramSockets;
@@ -34,24 +35,37 @@ import org.jspecify.annotations.Nullable;
  * sets a factory gets the sockets of that factory.
  */
 public final class SocketPatches implements PatchGroup {
-    private static final Patch CREATE_SOCKET =
-            Patch.after("java.net.SocketImpl.createPlatformSocketImpl(Z)Ljava/net/SocketImpl;");
+    private static final int JDK = Runtime.version().feature();
+    private static final String FACTORY = JDK < 21 ? "setImpl" : "createImpl";
+    private static final Patch CREATE_SOCKET = Patch.after(
+                    "static java.net.SocketImpl.createPlatformSocketImpl(Z)Ljava/net/SocketImpl;")
+            .using("sun.nio.ch.NioSocketImpl.<init>")
+            .calledBy("java.net.Socket.<init>", "java.net.Socket." + FACTORY, "java.net.ServerSocket." + FACTORY);
     private static final Patch CREATE_ACCEPTED_SOCKET = Patch.afterCall(
-            "java.net.ServerSocket.platformImplAccept()Ljava/net/SocketImpl;", "createPlatformSocketImpl");
+                    "java.net.ServerSocket.platformImplAccept()Ljava/net/SocketImpl;",
+                    "java.net.SocketImpl.createPlatformSocketImpl")
+            .calledBy("java.net.ServerSocket.implAccept");
     private static final Patch CREATE_DATAGRAM_SOCKET = Patch.afterCall(
-            "java.net.DatagramSocket.createDelegate(Ljava/net/SocketAddress;Ljava/lang/Class;)Ljava/net/DatagramSocket;",
-            "socket");
+                    "static java.net.DatagramSocket.createDelegate(Ljava/net/SocketAddress;Ljava/lang/Class;)"
+                            + "Ljava/net/DatagramSocket;",
+                    "java.nio.channels.DatagramChannel.socket")
+            .calledBy("java.net.DatagramSocket.<init>");
     private static final Patch DEFAULT_SELECTOR =
-            Patch.after("java.net.ProxySelector.getDefault()Ljava/net/ProxySelector;");
+            Patch.after("static java.net.ProxySelector.getDefault()Ljava/net/ProxySelector;");
     private static final Patch SELECT_PROXY =
             Patch.after("sun.net.spi.DefaultProxySelector.select(Ljava/net/URI;)Ljava/util/List;");
-    private static final Patch SELECT_SOCKS_PROXY =
-            Patch.afterCall("java.net.SocksSocketImpl.connect(Ljava/net/SocketAddress;I)V", "select");
+    private static final Patch SELECT_SOCKS_PROXY = Patch.afterCall(
+            "java.net.SocksSocketImpl.connect(Ljava/net/SocketAddress;I)V", "java.net.ProxySelector.select");
 
     private @Nullable PlatformSockets platform;
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
+        if (JDK < 18) {
+            rejectLegacy(javaBase, SocketImpl.class, "USE_PLAINSOCKETIMPL", "jdk.net.usePlainSocketImpl");
+            rejectLegacy(
+                    javaBase, DatagramSocket.class, "USE_PLAINDATAGRAMSOCKET", "jdk.net.usePlainDatagramSocketImpl");
+        }
         platform = new PlatformSockets(javaBase);
         if (!DatagramSockets.canBeDelegates()) {
             throw new UnsupportedJdkException("the delegate of java.net.DatagramSocket cannot be replaced", null);
@@ -63,6 +77,21 @@ public final class SocketPatches implements PatchGroup {
                 DEFAULT_SELECTOR,
                 SELECT_PROXY,
                 SELECT_SOCKS_PROXY);
+    }
+
+    /**
+     * JDK 17 can still use its old socket implementations, which would bypass the patches. Reading the JDK's field also
+     * fixes its value, so that setting the property in {@code main} has no effect.
+     */
+    private static void rejectLegacy(JavaBase javaBase, Class<?> owner, String field, String property) {
+        try {
+            if (javaBase.field(owner, field, boolean.class).getBoolean(null)) {
+                throw new BadInput("the property " + property + " selects sockets that would bypass the overlay:"
+                        + " remove it from the command line and from conf/net.properties");
+            }
+        } catch (IllegalAccessException e) {
+            throw new UnsupportedJdkException("field " + field + " cannot be read", e);
+        }
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.dunlin.agent.patch.bytecode;
 
 import io.dunlin.agent.log.Console;
-import java.lang.classfile.ClassFile;
-import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -47,7 +45,7 @@ public final class Patcher {
      * @throws UnsupportedJdkException unless every patch was applied
      */
     public static Patcher apply(Instrumentation instrumentation, JavaBase javaBase, String name, List<Patch> patches) {
-        ClassDesc hooks = ClassDesc.of(HOOK_PACKAGE, name);
+        String hooks = HOOK_PACKAGE.replace('.', '/') + "/" + name;
         HookClass hookClass = HookClass.define(javaBase, JavaBase.load(HOOK_PACKAGE + ".Net"), hooks);
         transform(instrumentation, List.copyOf(patches), hooks);
         return new Patcher(List.copyOf(patches), hookClass);
@@ -77,7 +75,7 @@ public final class Patcher {
         }
     }
 
-    static void transform(Instrumentation instrumentation, List<Patch> patches, ClassDesc hookClass) {
+    static void transform(Instrumentation instrumentation, List<Patch> patches, String hookClass) {
         Transformer transformer = new Transformer(patches, hookClass);
         instrumentation.addTransformer(transformer, true);
         List<Class<?>> loadedEarlier = new ArrayList<>();
@@ -99,20 +97,23 @@ public final class Patcher {
 
     private static final class Transformer implements ClassFileTransformer {
         private final List<Patch> patches;
-        private final ClassDesc hookClass;
+        private final String hookClass;
 
-        /** Class names in the JVM's internal form, with slashes. */
+        /** The classes of the patched methods and their stated callers, in the JVM's internal form, with slashes. */
         private final Set<String> targets = new HashSet<>();
 
         private final Set<String> patched = ConcurrentHashMap.newKeySet();
         private volatile @Nullable UnsupportedJdkException failure;
         private volatile boolean verified;
 
-        Transformer(List<Patch> patches, ClassDesc hookClass) {
+        Transformer(List<Patch> patches, String hookClass) {
             this.hookClass = hookClass;
             this.patches = patches;
             for (Patch patch : patches) {
                 targets.add(patch.className().replace('.', '/'));
+                for (String caller : patch.callers()) {
+                    targets.add(Patch.classOf(caller).replace('.', '/'));
+                }
             }
         }
 
@@ -129,7 +130,7 @@ public final class Patcher {
             }
             String className = name.replace('/', '.');
             try {
-                byte[] result = ClassPatch.apply(ClassFile.of(), classFile, patches, hookClass);
+                byte[] result = ClassPatch.apply(classFile, patches, hookClass);
                 patched.add(name);
                 return result;
             } catch (RuntimeException | LinkageError e) {

@@ -1,22 +1,24 @@
 package io.dunlin.agent.patch.netty;
 
+import io.dunlin.agent.patch.bytecode.ClassFiles;
 import io.dunlin.agent.patch.bytecode.ClassPatch;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.Patch;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassModel;
-import java.lang.classfile.MethodModel;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.MethodTypeDesc;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 
 /**
  * Makes Netty's {@code DnsNameResolver} answer for overlay names as if they were in the hosts file.
@@ -45,33 +47,37 @@ final class DnsClient {
      *
      * @throws IllegalArgumentException if the class lacks a method
      */
-    static byte[] patch(ClassFile files, byte[] classFile, ClassDesc hookClass) {
-        ClassModel model = files.parse(classFile);
+    static byte[] patch(byte[] classFile, String hookClass) {
+        ClassReader reader = ClassFiles.reader(classFile);
+        Map<String, String> descriptors = longestOverloads(reader);
         List<Patch> patches = new ArrayList<>();
         for (String name : METHODS) {
-            MethodModel method = longestOverload(model, name);
-            if (method != null) {
-                patches.add(Patch.before(model.thisClass().asInternalName().replace('/', '.') + "." + name
-                        + method.methodType().stringValue()));
+            String descriptor = descriptors.get(name);
+            if (descriptor != null) {
+                patches.add(Patch.before(reader.getClassName().replace('/', '.') + "." + name + descriptor));
             } else if (!name.equals(METHODS.getLast())) { // Early releases of Netty 4.1 lack the last method.
                 throw new IllegalArgumentException("method " + name + " is missing");
             }
         }
-        return ClassPatch.apply(files, classFile, patches, hookClass);
+        return ClassPatch.apply(classFile, patches, hookClass);
     }
 
-    /** Returns the overload that the others call. Its descriptor depends on how Netty was shaded. */
-    private static @Nullable MethodModel longestOverload(ClassModel model, String name) {
-        MethodModel longest = null;
-        for (MethodModel method : model.methods()) {
-            MethodTypeDesc type = method.methodTypeSymbol();
-            int parameters = longest == null ? 0 : longest.methodTypeSymbol().parameterCount();
-            if (method.methodName().equalsString(name)
-                    && type.parameterCount() > parameters
-                    && type.parameterType(0).equals(ConstantDescs.CD_String)) {
-                longest = method;
+    /** Returns for each name the descriptor of the overload that the others call, which depends on how Netty was shaded. */
+    private static Map<String, String> longestOverloads(ClassReader reader) {
+        Map<String, String> longest = new HashMap<>();
+        ClassVisitor collector = new ClassVisitor(Opcodes.ASM9) {
+            @Override
+            public @Nullable MethodVisitor visitMethod(
+                    int access, String name, String descriptor, String generic, String[] exceptions) {
+                if (descriptor.startsWith("(Ljava/lang/String;")
+                        && Type.getArgumentCount(descriptor)
+                                > Type.getArgumentCount(longest.getOrDefault(name, "()V"))) {
+                    longest.put(name, descriptor);
+                }
+                return null;
             }
-        }
+        };
+        reader.accept(collector, ClassReader.SKIP_CODE);
         return longest;
     }
 

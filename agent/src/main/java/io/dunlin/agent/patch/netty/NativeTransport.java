@@ -1,22 +1,15 @@
 package io.dunlin.agent.patch.netty;
 
-import static java.lang.constant.ConstantDescs.CD_String;
-import static java.lang.constant.ConstantDescs.CD_Throwable;
-import static java.lang.constant.ConstantDescs.CD_void;
-import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
-import static java.lang.constant.ConstantDescs.INIT_NAME;
+import static org.objectweb.asm.Opcodes.ASM9;
+import static org.objectweb.asm.Opcodes.DUP;
+import static org.objectweb.asm.Opcodes.ICONST_1;
+import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
+import static org.objectweb.asm.Opcodes.NEW;
+import static org.objectweb.asm.Opcodes.POP;
+import static org.objectweb.asm.Opcodes.PUTSTATIC;
 
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassTransform;
-import java.lang.classfile.CodeBuilder;
-import java.lang.classfile.CodeElement;
-import java.lang.classfile.CodeTransform;
-import java.lang.classfile.Opcode;
-import java.lang.classfile.instruction.ConstantInstruction;
-import java.lang.classfile.instruction.FieldInstruction;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.MethodTypeDesc;
+import io.dunlin.agent.patch.bytecode.ClassFiles;
+import org.objectweb.asm.MethodVisitor;
 
 /**
  * Makes a native transport report that it is unavailable, so that libraries fall back to NIO.
@@ -25,12 +18,11 @@ import java.lang.constant.MethodTypeDesc;
  * stores its own reason. It also makes the initializer read the property {@code io.netty.transport.noNative} as true,
  * under whatever name shading gave it, so that the native library is not even loaded.
  */
-final class NativeTransport implements CodeTransform {
+final class NativeTransport extends ClassFiles.Rewriter {
     private static final String REASON = "the Dunlin agent disables Netty's native transports, because they bypass the"
             + " overlay network: use the NIO transport";
-    private static final ClassDesc EXCEPTION = ClassDesc.of("java.lang.UnsupportedOperationException");
+    private static final String EXCEPTION = "java/lang/UnsupportedOperationException";
 
-    private boolean readsNoNative;
     private boolean replacedReason;
 
     private NativeTransport() {}
@@ -48,37 +40,60 @@ final class NativeTransport implements CodeTransform {
      *
      * @throws IllegalArgumentException if the class stores no reason
      */
-    static byte[] patch(ClassFile files, byte[] classFile) {
-        NativeTransport transform = new NativeTransport();
-        byte[] patched = files.transformClass(
-                files.parse(classFile),
-                ClassTransform.transformingMethodBodies(
-                        method -> method.methodName().equalsString(CLASS_INIT_NAME), transform));
-        if (!transform.replacedReason) {
+    static byte[] patch(byte[] classFile) {
+        NativeTransport rewriter = new NativeTransport();
+        byte[] patched = rewriter.rewrite(classFile);
+        if (!rewriter.replacedReason) {
             throw new IllegalArgumentException("its static initializer sets no field of type Throwable");
         }
         return patched;
     }
 
     @Override
-    public void accept(CodeBuilder code, CodeElement element) {
-        if (element instanceof FieldInstruction field
-                && field.opcode() == Opcode.PUTSTATIC
-                && field.typeSymbol().equals(CD_Throwable)) {
-            code.pop().new_(EXCEPTION).dup().ldc(REASON);
-            code.invokespecial(EXCEPTION, INIT_NAME, MethodTypeDesc.of(CD_void, CD_String));
-            replacedReason = true;
+    public MethodVisitor visitMethod(int access, String name, String descriptor, String generic, String[] exceptions) {
+        MethodVisitor code = super.visitMethod(access, name, descriptor, generic, exceptions);
+        return name.equals("<clinit>") ? new Initializer(code) : code;
+    }
+
+    private final class Initializer extends MethodVisitor {
+        private boolean readsNoNative;
+
+        Initializer(MethodVisitor next) {
+            super(ASM9, next);
         }
-        code.with(element);
-        if (element instanceof ConstantInstruction constant
-                && constant.constantValue() instanceof String text
-                && text.endsWith(".transport.noNative")) {
-            readsNoNative = true;
-        } else if (readsNoNative && element instanceof InvokeInstruction call) {
-            readsNoNative = false;
-            if (call.type().equalsString("(Ljava/lang/String;Z)Z")) {
-                code.pop().iconst_1();
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (opcode == PUTSTATIC && descriptor.equals("Ljava/lang/Throwable;")) {
+                mv.visitInsn(POP);
+                mv.visitTypeInsn(NEW, EXCEPTION);
+                mv.visitInsn(DUP);
+                mv.visitLdcInsn(REASON);
+                mv.visitMethodInsn(INVOKESPECIAL, EXCEPTION, "<init>", "(Ljava/lang/String;)V", false);
+                replacedReason = true;
             }
+            super.visitFieldInsn(opcode, owner, name, descriptor);
+        }
+
+        @Override
+        public void visitLdcInsn(Object constant) {
+            super.visitLdcInsn(constant);
+            readsNoNative |= constant instanceof String text && text.endsWith(".transport.noNative");
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+            if (readsNoNative && descriptor.equals("(Ljava/lang/String;Z)Z")) {
+                mv.visitInsn(POP);
+                mv.visitInsn(ICONST_1);
+            }
+            readsNoNative = false;
+        }
+
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            super.visitMaxs(maxStack + 2, maxLocals);
         }
     }
 }

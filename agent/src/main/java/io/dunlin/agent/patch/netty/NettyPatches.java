@@ -4,9 +4,6 @@ import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.bytecode.ClassPatch;
 import io.dunlin.agent.patch.bytecode.HookClass;
 import io.dunlin.agent.patch.bytecode.JavaBase;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassHierarchyResolver;
-import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.net.InetAddress;
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NettyPatches {
     /** This class is in {@code java.net}, because every module and every class loader, even in OSGi, can reach that. */
-    private static final ClassDesc HOOK_CLASS = ClassDesc.of("java.net.DunlinNettyHooks");
+    private static final String HOOK_CLASS = "java/net/DunlinNettyHooks";
 
     private final HookClass hookClass;
 
@@ -79,10 +76,7 @@ public final class NettyPatches {
             }
             boolean isTransport = NativeTransport.matches(name);
             try {
-                ClassFile files = classFilesOf(loader);
-                return isTransport
-                        ? NativeTransport.patch(files, classFile)
-                        : DnsClient.patch(files, classFile, HOOK_CLASS);
+                return isTransport ? NativeTransport.patch(classFile) : DnsClient.patch(classFile, HOOK_CLASS);
             } catch (RuntimeException | LinkageError e) {
                 warnings.accept(
                         ClassPatch.describe(name.replace('/', '.'), e)
@@ -91,15 +85,6 @@ public final class NettyPatches {
                                         : "; this DNS client cannot resolve overlay names, so configure the program to use the JDK's resolver"));
                 return null;
             }
-        }
-
-        /** Stack maps need the class hierarchy, which is read from class files so that no class is loaded early. */
-        private static ClassFile classFilesOf(@Nullable ClassLoader loader) {
-            ClassHierarchyResolver hierarchy = ClassHierarchyResolver.defaultResolver();
-            if (loader != null) {
-                hierarchy = ClassHierarchyResolver.ofResourceParsing(loader).orElse(hierarchy);
-            }
-            return ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(hierarchy));
         }
     }
 }

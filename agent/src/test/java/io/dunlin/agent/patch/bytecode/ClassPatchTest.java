@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.classfile.ClassFile;
-import java.lang.constant.ClassDesc;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs patched classes in a class loader of their own, where the JVM verifies their bytecode. */
 class ClassPatchTest {
     private static final String SAMPLE = Sample.class.getName() + ".";
     private static final String GREET = SAMPLE + "greet(Z)Ljava/lang/String;";
+    private static final String HOOKS = "test/Hooks";
+    private static final int MAJOR_VERSION_OFFSET = 7;
 
     public interface Subject {
         long sum(long a, double b, int c);
@@ -28,6 +28,8 @@ class ClassPatchTest {
     }
 
     public static final class Sample implements Subject {
+        private static final List<String> WORDS = List.of("hello");
+
         @Override
         public long sum(long a, double b, int c) {
             return a + (long) b + c;
@@ -47,38 +49,24 @@ class ClassPatchTest {
         }
 
         private static String word() {
-            return "hello";
+            return word(0);
+        }
+
+        private static String word(int index) {
+            return WORDS.get(index);
         }
     }
 
-    /** Takes the place of the class that is defined in {@code java.base}. */
-    public static final class Hooks {
-        static final List<List<Object>> CALLS = new ArrayList<>();
-        static @Nullable Object answer;
-
-        private Hooks() {}
-
-        public static @Nullable Object call(int index, Object[] values) {
-            List<Object> call = new ArrayList<>(List.of(values));
-            call.addFirst(index);
-            CALLS.add(call);
-            return answer;
-        }
-    }
-
-    @BeforeEach
-    void reset() {
-        Hooks.CALLS.clear();
-        Hooks.answer = null;
-    }
+    private final List<List<Object>> calls = new ArrayList<>();
+    private @Nullable Object answer;
 
     @Test
     void aHookOnEntrySeesTheParametersAndCanReplaceTheMethod() throws Exception {
         Subject subject = patched(Patch.before("other.Type.run()V"), Patch.before(SAMPLE + "sum(JDI)J"));
 
         assertThat(subject.sum(1, 2, 3)).isEqualTo(6);
-        assertThat(Hooks.CALLS).containsExactly(List.of(1, subject, 1L, 2.0, 3));
-        Hooks.answer = 7L;
+        assertThat(calls).containsExactly(List.of(1, subject, 1L, 2.0, 3));
+        answer = 7L;
         assertThat(subject.sum(1, 2, 3)).isEqualTo(7);
     }
 
@@ -88,7 +76,7 @@ class ClassPatchTest {
         List<String> list = new ArrayList<>();
 
         subject.add(list);
-        Hooks.answer = true;
+        answer = true;
         subject.add(list);
 
         assertThat(list).containsExactly("added");
@@ -99,25 +87,25 @@ class ClassPatchTest {
         Subject subject = patched(Patch.after(GREET));
 
         assertThat(subject.greet(true)).isEqualTo("HELLO");
-        Hooks.answer = "bye";
+        answer = "bye";
         assertThat(subject.greet(false)).isEqualTo("bye");
-        assertThat(Hooks.CALLS)
-                .containsExactly(List.of(0, subject, true, "HELLO"), List.of(0, subject, false, "<hello>"));
+        assertThat(calls).containsExactly(List.of(0, subject, true, "HELLO"), List.of(0, subject, false, "<hello>"));
     }
 
     @Test
     void aHookAfterACallReplacesOnlyThatResult() throws Exception {
-        Hooks.answer = "bye";
+        answer = "bye";
 
-        assertThat(patched(Patch.afterCall(GREET, "word")).greet(false)).isEqualTo("<bye>");
+        assertThat(patched(Patch.afterCall(GREET, SAMPLE + "word")).greet(false))
+                .isEqualTo("<bye>");
     }
 
     @Test
     void oneMethodCanHaveSeveralPatches() throws Exception {
-        Subject subject = patched(Patch.afterCall(GREET, "word"), Patch.before(GREET));
+        Subject subject = patched(Patch.afterCall(GREET, SAMPLE + "word"), Patch.before(GREET));
 
         assertThat(subject.greet(false)).isEqualTo("<hello>");
-        assertThat(Hooks.CALLS).containsExactly(List.of(1, subject, false), List.of(0, subject, false, "hello"));
+        assertThat(calls).containsExactly(List.of(1, subject, false), List.of(0, subject, false, "hello"));
     }
 
     @Test
@@ -133,15 +121,65 @@ class ClassPatchTest {
                 .withMessageContaining("does not get an object from sentence");
     }
 
-    private static Subject patched(Patch... patches) throws ReflectiveOperationException, IOException {
-        byte[] classFile = ClassPatch.apply(
-                ClassFile.of(), classFileOf(Sample.class), List.of(patches), ClassDesc.of(Hooks.class.getName()));
+    @Test
+    void anOverloadThatDoesNotDoWhatThePatchStatesIsRefused() throws Exception {
+        String real = "static " + SAMPLE + "word(I)Ljava/lang/String;";
+        String forwarding = "static " + SAMPLE + "word()Ljava/lang/String;";
+
+        answer = "bye";
+        Subject subject = patched(Patch.before(real).using(SAMPLE + "WORDS").calledBy(SAMPLE + "word"));
+        assertThat(subject.greet(false)).isEqualTo("<bye>");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> patched(Patch.before(forwarding).using(SAMPLE + "WORDS")))
+                .withMessage(forwarding + " does not use " + SAMPLE + "WORDS");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> patched(Patch.before(real).calledBy(SAMPLE + "greet")))
+                .withMessage(SAMPLE + "greet does not call " + real);
+    }
+
+    @Test
+    void aMethodThatHasGainedOrLostItsReceiverIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> patched(Patch.before("static " + GREET)))
+                .withMessageContaining("is missing");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> patched(Patch.before(SAMPLE + "word()Ljava/lang/String;")))
+                .withMessageContaining("is missing");
+    }
+
+    @Test
+    void aClassOfAFutureJdkIsPatchedAndKeepsItsVersion() throws IOException {
+        List<Patch> patches = List.of(Patch.before(GREET));
+        byte[] future = classFileOf(Sample.class);
+        byte[] expected = ClassPatch.apply(future, patches, HOOKS);
+        future[MAJOR_VERSION_OFFSET] = 120;
+        expected[MAJOR_VERSION_OFFSET] = 120;
+
+        assertThat(ClassPatch.apply(future, patches, HOOKS)).isEqualTo(expected);
+    }
+
+    private Subject patched(Patch... patches) throws ReflectiveOperationException, IOException {
         var loader = new ClassLoader(ClassPatchTest.class.getClassLoader()) {
-            Class<?> define() {
+            Class<?> define(byte[] classFile) {
                 return defineClass(null, classFile, 0, classFile.length);
             }
         };
-        return (Subject) loader.define().getConstructor().newInstance();
+        List<Hook> hooks = new ArrayList<>();
+        for (int i = 0; i < patches.length; i++) {
+            int index = i;
+            hooks.add(values -> {
+                List<Object> call = new ArrayList<>(List.of(values));
+                call.addFirst(index);
+                calls.add(call);
+                return answer;
+            });
+        }
+        Field connected = loader.define(HookClass.classFile(HOOKS)).getDeclaredField("hooks");
+        connected.setAccessible(true);
+        new HookClass(connected).connect(hooks);
+        return (Subject) loader.define(ClassPatch.apply(classFileOf(Sample.class), List.of(patches), HOOKS))
+                .getConstructor()
+                .newInstance();
     }
 
     static byte[] classFileOf(Class<?> type) throws IOException {

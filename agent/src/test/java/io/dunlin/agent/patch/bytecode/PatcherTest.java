@@ -3,7 +3,6 @@ package io.dunlin.agent.patch.bytecode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -15,7 +14,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class PatcherTest {
-    private static final Patch VALID = Patch.before("java.net.InetAddress.getLocalHost()Ljava/net/InetAddress;");
+    private static final Patch VALID = Patch.before("static java.net.InetAddress.getLocalHost()Ljava/net/InetAddress;");
 
     /** What a simulated JVM does when it is asked to retransform a class. */
     private enum Jvm {
@@ -34,6 +33,13 @@ class PatcherTest {
         List<Patch> patches = List.of(VALID, Patch.before("java.net.InetAddress.getRemoteHost()V"));
 
         assertRefused(() -> apply(Jvm.TRANSFORMS, patches), "java.net.InetAddress.getRemoteHost()V is missing");
+    }
+
+    @Test
+    void aCallerInAnotherClassIsChecked() {
+        assertRefused(
+                () -> apply(Jvm.TRANSFORMS, List.of(VALID.calledBy("java.net.URI.create"))),
+                "java.net.URI.create does not call static java.net.InetAddress.getLocalHost()");
     }
 
     @Test
@@ -67,13 +73,13 @@ class PatcherTest {
     }
 
     private static void apply(Jvm jvm, List<Patch> patches) {
-        Patcher.transform(simulate(jvm), patches, ClassDesc.of("sun.nio.ch.DunlinHooks"));
+        Patcher.transform(simulate(jvm), patches, "sun/nio/ch/DunlinHooks");
     }
 
     private static void assertRefused(ThrowingCallable action, String problem) {
         assertThatExceptionOfType(UnsupportedJdkException.class)
                 .isThrownBy(action)
-                .withMessageContainingAll("JDK " + Runtime.version(), problem);
+                .withMessageContainingAll("JDK " + Runtime.version(), problem, "use JDK 17, 21, 25 or 26");
     }
 
     private static Instrumentation simulate(Jvm jvm) {
