@@ -45,6 +45,7 @@
     <module>adapters/netty</module>
     <module>adapters/nio</module>
     <module>orchestration/swarm</module>
+    <module>overlay</module>
     <module>adapters/docker</module>
     <module>orchestration/runners</module>
     <module>adapters/engine-api</module>

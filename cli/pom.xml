@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>overlay</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>docker</artifactId>
     </dependency>
     <dependency>

@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>overlay</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>runners</artifactId>
     </dependency>
     <dependency>

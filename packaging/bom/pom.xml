@@ -93,6 +93,11 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>overlay</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>swarm</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.spec.HostAddresses;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

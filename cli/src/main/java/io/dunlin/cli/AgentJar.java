@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.demo.Jvm;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -2,10 +2,10 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.CaptureClient;
 import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.CaptureOptions;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

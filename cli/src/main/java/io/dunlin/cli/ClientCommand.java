@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

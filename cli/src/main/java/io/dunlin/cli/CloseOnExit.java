@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.OneLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.Callable;

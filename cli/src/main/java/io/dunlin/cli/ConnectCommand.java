@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.ForwardingSpec;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.overlay.input.BadInput;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.dunlin.daemon.config.KeyFile;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;

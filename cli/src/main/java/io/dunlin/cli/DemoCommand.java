@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.demo.Demo;
 import io.dunlin.cli.demo.DemoLauncher;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

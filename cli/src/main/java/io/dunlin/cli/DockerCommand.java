@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

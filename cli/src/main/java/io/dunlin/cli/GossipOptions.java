@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.config.KeyFile;
-import io.dunlin.daemon.config.SecretFile;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.input.SecretFile;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class GossipOptions {
      * Returns the configuration with these options applied.
      *
      * @param warnings receives a warning if the key file may belong to another user
-     * @throws io.dunlin.daemon.errors.BadInput if the key file is unreadable or invalid
+     * @throws io.dunlin.overlay.input.BadInput if the key file is unreadable or invalid
      */
     GossipConfig applyTo(GossipConfig config, Consumer<String> warnings) {
         GossipConfig configured = config.label(label == null ? "" : label)

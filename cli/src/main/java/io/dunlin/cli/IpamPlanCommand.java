@@ -2,7 +2,6 @@ package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
@@ -18,6 +17,7 @@ import io.dunlin.ipam.Result.Refused;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.config.InterfaceAddress;
-import io.dunlin.daemon.config.JoinTokenText;
-import io.dunlin.daemon.config.TypedAddress;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.forward.TemporaryNode;
 import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.input.JoinTokenText;
+import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.OneLine;
 
 /**
  * Formats JSON output, escaping characters that a terminal would interpret. This is a separate class so that commands

@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.ImageArguments;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.lifecycle.NodeHost;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.config.PathSettings;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.RelayOptions;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

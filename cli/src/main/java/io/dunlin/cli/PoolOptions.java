@@ -32,7 +32,7 @@ final class PoolOptions {
     /**
      * Parses the pools, without checking that they are usable.
      *
-     * @throws io.dunlin.daemon.errors.BadInput if a pool is not in CIDR notation
+     * @throws io.dunlin.overlay.input.BadInput if a pool is not in CIDR notation
      */
     IpamConfig config() {
         return PoolRanges.of(pools == null ? DEFAULT_POOLS : pools, maskLength);

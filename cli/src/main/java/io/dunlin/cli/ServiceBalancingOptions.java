@@ -2,11 +2,11 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.service.TaskFlags;
 import io.dunlin.daemon.api.spec.Quantities;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.overlay.HealthCheckOptions;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.TaskChange;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.SwarmTask;
 import java.io.IOException;
 import java.time.InstantSource;

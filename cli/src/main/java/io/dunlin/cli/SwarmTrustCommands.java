@@ -5,7 +5,7 @@ import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.daemon.config.NodeFile;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskWorkload;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskProcess;
 import io.dunlin.daemon.api.spec.TaskRollout;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.Replicas;
 import java.util.ArrayList;
 import java.util.List;

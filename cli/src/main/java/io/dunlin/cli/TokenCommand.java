@@ -7,7 +7,7 @@ import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
 import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
 import io.dunlin.daemon.api.request.TokenRequests.RemoveToken;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

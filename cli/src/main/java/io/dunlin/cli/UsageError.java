@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.errors.Suggestion;
+import io.dunlin.overlay.input.OneLine;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -2,8 +2,6 @@ package io.dunlin.agent.endpoint;
 
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.log.Progress;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -14,6 +12,8 @@ import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.Cidr;

@@ -14,7 +14,7 @@ sealed interface Cluster permits GossipCluster, SwarmCluster {
     /** Blocks until the cluster is reachable, and returns the node's complete configuration. */
     NodePlan find() throws IOException, InterruptedException;
 
-    /** Throws {@link io.dunlin.daemon.errors.BadInput} if the node's token does not allow the JVM's endpoint. */
+    /** Throws {@link io.dunlin.overlay.input.BadInput} if the node's token does not allow the JVM's endpoint. */
     default void checkScope(String network, Optional<String> service, Map<String, String> labels) {}
 
     /** Starts the node, without any network. */

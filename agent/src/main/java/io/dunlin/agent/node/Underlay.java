@@ -1,7 +1,7 @@
 package io.dunlin.agent.node;
 
-import io.dunlin.daemon.config.InterfaceAddress;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.Inet4Address;

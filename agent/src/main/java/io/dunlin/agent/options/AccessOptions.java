@@ -1,10 +1,10 @@
 package io.dunlin.agent.options;
 
 import io.dunlin.daemon.config.AccessMode;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.EndpointOptions;
+import io.dunlin.overlay.input.BadInput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

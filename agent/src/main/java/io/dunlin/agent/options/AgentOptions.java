@@ -2,14 +2,14 @@ package io.dunlin.agent.options;
 
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
-import io.dunlin.daemon.config.InterfaceAddress;
-import io.dunlin.daemon.config.TypedAddress;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;

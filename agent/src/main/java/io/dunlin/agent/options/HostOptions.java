@@ -1,8 +1,8 @@
 package io.dunlin.agent.options;
 
 import io.dunlin.agent.firewall.HostPolicy;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

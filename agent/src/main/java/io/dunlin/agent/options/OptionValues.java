@@ -1,7 +1,7 @@
 package io.dunlin.agent.options;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.Suggestion;
+import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -3,7 +3,7 @@ package io.dunlin.agent.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 

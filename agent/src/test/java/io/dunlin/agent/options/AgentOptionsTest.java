@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

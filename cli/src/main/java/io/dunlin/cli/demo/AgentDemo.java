@@ -1,6 +1,6 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;

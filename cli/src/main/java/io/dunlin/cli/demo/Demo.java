@@ -1,7 +1,7 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;

@@ -1,9 +1,5 @@
 package io.dunlin.cli.gossip;
 
-import io.dunlin.daemon.config.KeyFile;
-import io.dunlin.daemon.config.TypedAddress;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -13,6 +9,10 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.TypedAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

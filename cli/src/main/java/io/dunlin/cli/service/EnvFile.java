@@ -1,8 +1,8 @@
 package io.dunlin.cli.service;
 
-import io.dunlin.daemon.config.PlainText;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.dunlin.cli.service;
 
 import io.dunlin.daemon.api.spec.TaskRollout;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.dunlin.cli.service;
 
 import io.dunlin.cli.output.Terminal;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.OneLine;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dunlin.cli.service;
 
 import io.dunlin.daemon.api.spec.TaskOptionChange;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskOption;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.local.SocketFile;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api;
 
 import io.dunlin.daemon.api.request.Request;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 
 /**

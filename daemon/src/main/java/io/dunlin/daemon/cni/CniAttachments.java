@@ -1,6 +1,5 @@
 package io.dunlin.daemon.cni;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -11,6 +10,7 @@ import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;

@@ -8,9 +8,9 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.cni.CniAttachments.Attached;
 import io.dunlin.daemon.cni.CniAttachments.ValidAttachment;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.util.List;
 

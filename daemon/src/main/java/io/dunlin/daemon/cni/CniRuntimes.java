@@ -1,12 +1,12 @@
 package io.dunlin.daemon.cni;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

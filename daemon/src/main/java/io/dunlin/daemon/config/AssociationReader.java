@@ -1,12 +1,12 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.SecurityAssociations.Inbound;
 import io.dunlin.ipsec.SecurityAssociations.Outbound;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.function.LongSupplier;

@@ -1,11 +1,13 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.function.Function;

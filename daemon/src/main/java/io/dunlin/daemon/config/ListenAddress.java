@@ -1,6 +1,7 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.overlay.input.TypedAddress;
 import java.net.InetAddress;
 
 /**

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.overlay.input.BadInput;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

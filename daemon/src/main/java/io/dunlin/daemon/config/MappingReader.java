@@ -1,8 +1,8 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.lb.LegalName;
+import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

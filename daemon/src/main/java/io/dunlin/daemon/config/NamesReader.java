@@ -1,9 +1,10 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.NamesConfig;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.Inet6Address;

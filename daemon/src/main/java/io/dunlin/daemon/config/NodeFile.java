@@ -1,7 +1,5 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
@@ -15,6 +13,10 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.PlainText;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;

@@ -7,6 +7,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.overlay.input.InterfaceAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,8 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

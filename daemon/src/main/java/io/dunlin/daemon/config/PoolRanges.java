@@ -1,6 +1,5 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipam.AddressPool;
 import io.dunlin.ipam.Family;
 import io.dunlin.ipam.IpamConfig;
@@ -8,6 +7,7 @@ import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

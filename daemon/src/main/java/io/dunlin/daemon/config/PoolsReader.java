@@ -1,9 +1,9 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,9 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipsec.SaKey;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.PlainText;
+import io.dunlin.overlay.input.SecretFile;
 import java.nio.CharBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;

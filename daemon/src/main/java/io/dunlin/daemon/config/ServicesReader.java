@@ -1,6 +1,5 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -10,6 +9,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.overlay.HealthCheckOptions;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.dunlin.daemon.desired;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.overlay.input.BadInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.dunlin.daemon.docker;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.runners.containers.DockerDriver;
 import java.io.IOException;
 import java.nio.file.Files;

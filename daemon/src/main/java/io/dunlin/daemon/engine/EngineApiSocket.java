@@ -2,13 +2,13 @@ package io.dunlin.daemon.engine;
 
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.engine.assembly.EngineSocket;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Problem;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

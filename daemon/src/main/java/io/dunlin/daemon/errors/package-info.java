@@ -1,4 +1,4 @@
-/** Exit codes and one-line error messages, shared by the daemon and the command line. */
+/** Exit codes and suggestions for misspelled words, shared by the daemon and the command line. */
 @NullMarked
 package io.dunlin.daemon.errors;
 

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
@@ -10,6 +9,7 @@ import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.records.NodeRecord;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;

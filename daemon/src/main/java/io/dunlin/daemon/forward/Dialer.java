@@ -1,7 +1,7 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.KernelSendBuffer;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import java.io.IOException;

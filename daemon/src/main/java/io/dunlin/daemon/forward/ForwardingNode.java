@@ -15,7 +15,7 @@ public interface ForwardingNode extends Closeable {
      * @param listen the listen address
      * @param onStart receives the bound listen address and the network name
      * @param errors receives a message for each forwarding failure
-     * @throws io.dunlin.daemon.errors.BadInput if forwarding cannot be started with these arguments
+     * @throws io.dunlin.overlay.input.BadInput if forwarding cannot be started with these arguments
      */
     void forward(
             @Nullable String listen,

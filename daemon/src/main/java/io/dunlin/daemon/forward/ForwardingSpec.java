@@ -1,10 +1,10 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.config.TypedAddress;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.TypedAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,7 +1,5 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
@@ -18,6 +16,8 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.dunlin.daemon.handlers;
 import io.dunlin.daemon.api.Response;
 import io.dunlin.daemon.api.reply.CaptureReply;
 import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PacketCapture;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.reply.KeysReply;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.overlay.input.BadInput;
 
 /**
  * Handles the control API requests for network encryption keys.

@@ -8,7 +8,7 @@ import io.dunlin.daemon.api.request.LogRequests.GetLogPage;
 import io.dunlin.daemon.api.request.LogRequests.ListLogSources;
 import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
 import io.dunlin.daemon.api.spec.LogTimes;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.Swarm;

@@ -4,7 +4,7 @@ import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.api.request.SecretRequests.CreateSecret;
 import io.dunlin.daemon.api.request.SecretRequests.ListSecrets;
 import io.dunlin.daemon.api.request.SecretRequests.RemoveSecret;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.Swarm;
 import java.io.IOException;
 import java.util.Base64;

@@ -2,9 +2,9 @@ package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.reply.WhoisReply;
 import io.dunlin.daemon.api.request.CallerRequests.Whois;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.regex.Matcher;

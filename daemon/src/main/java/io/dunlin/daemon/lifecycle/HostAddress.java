@@ -1,8 +1,8 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;

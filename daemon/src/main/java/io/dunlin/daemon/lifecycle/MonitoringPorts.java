@@ -48,7 +48,7 @@ public final class MonitoringPorts implements AutoCloseable {
      * Opens the configured ports.
      *
      * @param swarm supplies the swarm of the running node, if it is in one
-     * @throws io.dunlin.daemon.errors.BadInput if a listen address is not local, or a port is in use
+     * @throws io.dunlin.overlay.input.BadInput if a listen address is not local, or a port is in use
      */
     synchronized void open(ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm, Consumer<String> log)
             throws IOException {

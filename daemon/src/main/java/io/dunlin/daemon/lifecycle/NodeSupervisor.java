@@ -1,8 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
@@ -12,6 +10,8 @@ import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -2,10 +2,10 @@ package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.config.InterfaceAddress;
-import io.dunlin.daemon.config.TypedAddress;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.swarm.assembly.MemberFile;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

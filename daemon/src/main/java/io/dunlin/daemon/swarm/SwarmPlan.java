@@ -1,12 +1,12 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;

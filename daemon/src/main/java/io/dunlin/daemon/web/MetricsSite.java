@@ -35,7 +35,7 @@ public final class MetricsSite implements WebServer.Site {
      * Starts the metrics server.
      *
      * @param controlSocket answers queries once the node has started
-     * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
+     * @throws io.dunlin.overlay.input.BadInput if the listen address is not local or the port is in use
      */
     public static WebServer serve(HostPort listen, ControlSocket controlSocket) {
         InetAddress address = new InetSocketAddress(listen.host(), listen.port()).getAddress();

@@ -102,7 +102,7 @@ public final class PageSite implements WebServer.Site {
      * @param listen the listen address; if it has a host name, browsers may use that name
      * @param controlSocket answers queries once the node has started
      * @param swarm supplies the swarm of the running node, if it is in one
-     * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
+     * @throws io.dunlin.overlay.input.BadInput if the listen address is not local or the port is in use
      */
     public static WebServer serve(HostPort listen, ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm)
             throws IOException {

@@ -2,8 +2,8 @@ package io.dunlin.daemon.web;
 
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
-import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.SwarmControl;
+import io.dunlin.overlay.input.OneLine;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmService;

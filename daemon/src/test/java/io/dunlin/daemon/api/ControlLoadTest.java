@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.Operation;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -3,9 +3,9 @@ package io.dunlin.daemon.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import org.junit.jupiter.api.Test;
 

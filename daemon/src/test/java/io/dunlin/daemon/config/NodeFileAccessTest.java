@@ -3,9 +3,9 @@ package io.dunlin.daemon.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.overlay.input.BadInput;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package io.dunlin.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 
 /** Sample configuration files for the tests of this package, and an assertion for rejected files. */
 final class NodeFiles {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.desired.PlanRules;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.RelayOptions;
+import io.dunlin.overlay.input.BadInput;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

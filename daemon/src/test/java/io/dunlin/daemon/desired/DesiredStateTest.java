@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
@@ -16,6 +15,7 @@ import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.node.reconcile.StateDiff.Kind;
 import io.dunlin.node.reconcile.StateDiff.ResourceId;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.stream.Stream;

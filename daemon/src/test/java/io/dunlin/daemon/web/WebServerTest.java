@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.HttpResponse;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

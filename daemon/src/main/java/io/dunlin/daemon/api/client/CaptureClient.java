@@ -3,7 +3,7 @@ package io.dunlin.daemon.api.client;
 import io.dunlin.daemon.api.reply.CaptureReply;
 import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
 import io.dunlin.daemon.api.request.RequestCodec;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

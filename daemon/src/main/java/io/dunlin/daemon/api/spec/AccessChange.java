@@ -1,9 +1,9 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.daemon.config.AccessMode;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
+import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.api.spec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.file.Path;

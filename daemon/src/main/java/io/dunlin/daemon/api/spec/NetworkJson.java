@@ -2,9 +2,9 @@ package io.dunlin.daemon.api.spec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;

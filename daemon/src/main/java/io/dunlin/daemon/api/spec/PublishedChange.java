@@ -1,8 +1,8 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.daemon.api.reply.PublishedPorts;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.List;
 

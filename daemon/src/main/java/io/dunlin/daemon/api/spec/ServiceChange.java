@@ -5,8 +5,8 @@ import static io.dunlin.swarm.TaskOption.HEALTH_INTERVAL;
 import static io.dunlin.swarm.TaskOption.HEALTH_RETRIES;
 import static io.dunlin.swarm.TaskOption.HEALTH_TIMEOUT;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
 import java.time.Duration;

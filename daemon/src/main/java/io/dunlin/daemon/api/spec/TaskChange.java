@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
 import io.dunlin.swarm.spec.Durations;

@@ -3,7 +3,7 @@ package io.dunlin.daemon.api.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskSpec;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.handlers.paths;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.dunlin.daemon.handlers.plane;
 
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -10,6 +9,7 @@ import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.reconcile.StateDiff;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

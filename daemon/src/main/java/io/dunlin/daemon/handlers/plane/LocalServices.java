@@ -2,7 +2,6 @@ package io.dunlin.daemon.handlers.plane;
 
 import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServicesReply;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
@@ -11,6 +10,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

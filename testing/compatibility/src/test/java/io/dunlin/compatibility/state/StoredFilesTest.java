@@ -3,13 +3,13 @@ package io.dunlin.compatibility.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.compatibility.Release;
-import io.dunlin.daemon.config.KeyFile;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.node.addresses.StoredAddresses;
+import io.dunlin.overlay.input.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

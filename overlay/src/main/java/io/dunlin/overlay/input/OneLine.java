@@ -1,4 +1,4 @@
-package io.dunlin.daemon.errors;
+package io.dunlin.overlay.input;
 
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,5 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.errors.OneLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

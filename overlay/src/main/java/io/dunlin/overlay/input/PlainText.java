@@ -1,6 +1,5 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
-import io.dunlin.daemon.errors.BadInput;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;

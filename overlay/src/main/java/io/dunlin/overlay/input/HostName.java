@@ -1,4 +1,4 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
 import io.dunlin.lb.LegalName;
 import java.io.IOException;

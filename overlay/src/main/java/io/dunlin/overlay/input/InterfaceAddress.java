@@ -1,4 +1,4 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ public final class InterfaceAddress {
     }
 
     /** Returns the interface's address as {@link #find} does, but throws a configuration error if there is none. */
-    static IpAddress require(String name) {
+    public static IpAddress require(String name) {
         return find(name)
                 .orElseThrow(() -> new IllegalArgumentException("interface \"" + name
                         + "\" has no address on this host: 'ip address' lists the available interfaces"));

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.errors;
+package io.dunlin.overlay.input;
 
 /**
  * Signals an error that the user can correct. The message is one line that states the invalid value, the expected value

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
 import io.dunlin.gossip.transport.HostPort;
 

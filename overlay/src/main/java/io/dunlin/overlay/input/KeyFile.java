@@ -1,6 +1,5 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.wire.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
-package io.dunlin.daemon.config;
+package io.dunlin.overlay.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.nio.charset.Charset;
