@@ -2,6 +2,7 @@
  * The data path of an overlay network: packet batches, wire formats, the forwarding table, VXLAN encapsulation, TUN
  * devices and UDP sockets.
  */
+@SuppressWarnings("module") // the qualified export names modules that are compiled later
 module io.dunlin.vxlan {
     requires static transitive org.jspecify;
 
@@ -9,5 +10,17 @@ module io.dunlin.vxlan {
     exports io.dunlin.vxlan.io;
     exports io.dunlin.vxlan.io.linux;
     exports io.dunlin.vxlan.packet;
+    exports io.dunlin.vxlan.threads to
+            io.dunlin.daemon,
+            io.dunlin.docker,
+            io.dunlin.engine,
+            io.dunlin.lb,
+            io.dunlin.netty,
+            io.dunlin.nio,
+            io.dunlin.node,
+            io.dunlin.overlay,
+            io.dunlin.runners,
+            io.dunlin.swarm,
+            io.dunlin.tcp;
     exports io.dunlin.vxlan.wire;
 }

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -100,6 +101,9 @@ final class NodeContext {
     // Guarded by the lock.
     private final List<Consumer<ForwardingTable.Edit>> pendingRouteEdits = new ArrayList<>();
     private int changeDepth;
+
+    /** Opens at the next change, or is null if nobody waits. {@code Object.wait} would pin a carrier on Java 21. */
+    private @Nullable CountDownLatch nextChange;
 
     /**
      * Starts the data path and the components that it depends on. Each started component is registered with
@@ -203,7 +207,10 @@ final class NodeContext {
                 if (changeDepth == 0) {
                     publishRoutes();
                     services.publishAndNotify();
-                    lock.notifyAll();
+                    if (nextChange != null) {
+                        nextChange.countDown();
+                        nextChange = null;
+                    }
                 }
             }
         }
@@ -224,20 +231,27 @@ final class NodeContext {
      * @return the first non-empty result of the condition, or empty if the timeout elapsed
      */
     <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
-        synchronized (lock) {
-            if (changeDepth > 0) {
-                throw new IllegalStateException(
-                        "a watcher of node \"" + name() + "\" must not block waiting for state changes on that node");
-            }
-            long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
-            while (true) {
+        long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
+        while (true) {
+            CountDownLatch changed;
+            long remainingNanos;
+            synchronized (lock) {
+                if (changeDepth > 0) {
+                    throw new IllegalStateException("a watcher of node \"" + name()
+                            + "\" must not block waiting for state changes on that node");
+                }
                 Optional<T> found = condition.get();
-                long remainingNanos = deadline - nanoClock.getAsLong();
+                remainingNanos = deadline - nanoClock.getAsLong();
                 if (found.isPresent() || remainingNanos <= 0) {
                     return found;
                 }
-                lock.wait(Math.clamp(TimeUnit.NANOSECONDS.toMillis(remainingNanos), 1, POLL_INTERVAL_MILLIS));
+                if (nextChange == null) {
+                    nextChange = new CountDownLatch(1);
+                }
+                changed = nextChange;
             }
+            long millis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(remainingNanos), 1, POLL_INTERVAL_MILLIS);
+            var _ = changed.await(millis, TimeUnit.MILLISECONDS);
         }
     }
 

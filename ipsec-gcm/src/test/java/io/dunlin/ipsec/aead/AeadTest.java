@@ -195,7 +195,7 @@ class AeadTest {
     @Test
     void findsEnginesAndSaysWhichAreMissing() {
         AeadEngines engines = AeadEngines.find(System::nanoTime);
-        assertThat(engines.tested()).extracting(each -> each.engine().name()).contains("JDK 25", "Bouncy Castle");
+        assertThat(engines.tested()).extracting(each -> each.engine().name()).contains("JDK " + Runtime.version().feature(), "Bouncy Castle");
         assertThat(engines.tested().size() + engines.missing().size()).isEqualTo(4);
         assertThat(engines.named("jdk").name()).startsWith("JDK");
         assertThat(engines.tested())
@@ -204,7 +204,7 @@ class AeadTest {
         assertThatThrownBy(() -> engines.named("rot13"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("no AEAD engine \"rot13\"; available: ")
-                .hasMessageContaining("JDK 25");
+                .hasMessageContaining("JDK " + Runtime.version().feature());
         assertThatThrownBy(() -> engines.named("")).isInstanceOf(IllegalArgumentException.class);
     }
 

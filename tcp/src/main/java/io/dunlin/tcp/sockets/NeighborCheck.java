@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aborts a non-blocking connection attempt that has had no response for {@link TcpSockets#NEIGHBOR_TIMEOUT}, if no
- * endpoint has its destination address. The check may block, so it runs on a virtual thread. Thread-safe.
+ * endpoint has its destination address. The check may block, so it runs on its own thread. That is a virtual thread on
+ * every JDK, because each attempt has one, and nothing waits for it. Thread-safe.
  */
 final class NeighborCheck {
     private final SocketHost host;

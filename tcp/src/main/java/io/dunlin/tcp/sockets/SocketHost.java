@@ -5,6 +5,7 @@ import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
 import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.threads.BargingLock;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.InterruptedIOException;
 import java.net.BindException;
@@ -117,7 +118,7 @@ public final class SocketHost implements AutoCloseable {
         udp.chargeTo(node.budget());
         sctp.chargeTo(node.budget());
         this.input = new PacketInput(this, tcp, udp, sctp, node.fragments());
-        var mutex = new ReentrantLock();
+        ReentrantLock mutex = BargingLock.ifNeeded();
         this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
         this.lock = new StackLock(this, this.device, timer, mutex);
         this.cleaner = new SocketCleaner("dunlin-cleaner-" + name);

@@ -12,6 +12,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -211,7 +212,7 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.nio.."))
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.wire")
+                        resideInAnyPackage("io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire")
                                 .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -253,7 +254,7 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.netty.."))
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.dunlin.netty..", "io.dunlin.tcp..", "io.dunlin.vxlan.wire", "io.netty..")
+                        resideInAnyPackage("io.dunlin.netty..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire", "io.netty..")
                                 .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
         noClasses()
@@ -464,6 +465,7 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAnyPackage(
                         "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
                 .should()
@@ -484,6 +486,18 @@ class ArchitectureTest {
                                                 "java\\.util\\.(Random|UUID|concurrent\\.ThreadLocalRandom)|java\\.security\\.SecureRandom")))
                         .and(target(nameMatching("<init>|randomUUID|current|getInstance.*"))))
                 .as("a clock, sleep or random numbers");
+    }
+
+    @Test
+    void theLibraryDependsOnNoVirtualThreadWhereMonitorsPinThem() {
+        noClasses()
+                .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                .and(not(nameMatching(".*\\.(BlockingThreads|ClusterThreads|NeighborCheck)")))
+                .should()
+                .accessTargetWhere(JavaAccess.Predicates.target(
+                        nameMatching("ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))
+                .because("BlockingThreads chooses the kind of thread that is safe on the running JDK")
+                .check(CLASSES);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dunlin.vxlan.io;
 
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.BargingLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -34,7 +35,7 @@ public final class MemoryDevice implements PacketDevice {
 
     private final Object readLock = new Object();
     private volatile Signal worker = () -> {};
-    private final ReentrantLock waitLock = new ReentrantLock();
+    private final ReentrantLock waitLock = BargingLock.ifNeeded();
     private final Condition arrived = waitLock.newCondition();
     /** The number of readers that are waiting or about to wait. Written while holding {@link #waitLock}. */
     private volatile int waitingReaders;

@@ -3,6 +3,7 @@ package io.dunlin.nio.datagram;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 
 import io.dunlin.nio.select.Readiness;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -98,25 +99,33 @@ final class DatagramSocketAdaptor extends MulticastSocketMethods {
 
     @Override
     public void receive(DatagramPacket packet) throws IOException {
+        if (BlockingThreads.MONITORS_PIN) {
+            receiveInto(packet); // The sockets of such a JDK do not hold the packet's monitor while they wait either.
+            return;
+        }
+        synchronized (packet) {
+            receiveInto(packet);
+        }
+    }
+
+    private void receiveInto(DatagramPacket packet) throws IOException {
         int timeout = timeoutMillis;
         long nanos = timeout == 0 ? Readiness.NO_TIMEOUT : TimeUnit.MILLISECONDS.toNanos(timeout);
-        synchronized (packet) {
-            receiveLock.lock();
-            try {
-                requireBlocking();
-                InetSocketAddress sender = channel.receive(receiveBuffers.space(packet), nanos);
-                if (sender == null) {
-                    throw new IllegalBlockingModeException(); // Another thread has just changed the mode.
-                }
-                receiveBuffers.setReceivedLength(packet);
-                packet.setSocketAddress(sender);
-            } catch (ClosedByInterruptException e) {
-                throw exposesChannel ? e : new SocketException("Closed by interrupt", e);
-            } catch (ClosedChannelException e) {
-                throw new SocketException("Socket closed", e);
-            } finally {
-                receiveLock.unlock();
+        receiveLock.lock();
+        try {
+            requireBlocking();
+            InetSocketAddress sender = channel.receive(receiveBuffers.space(packet), nanos);
+            if (sender == null) {
+                throw new IllegalBlockingModeException(); // Another thread has just changed the mode.
             }
+            receiveBuffers.setReceivedLength(packet);
+            packet.setSocketAddress(sender);
+        } catch (ClosedByInterruptException e) {
+            throw exposesChannel ? e : new SocketException("Closed by interrupt", e);
+        } catch (ClosedChannelException e) {
+            throw new SocketException("Socket closed", e);
+        } finally {
+            receiveLock.unlock();
         }
     }
 

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -104,7 +105,7 @@ public final class SocketExchange implements Exchange {
     }
 
     private Conversation openStream(InetSocketAddress server, long timeoutNanos) throws IOException {
-        var socket = new Socket();
+        Socket socket = SocketChannel.open().socket(); // An interrupt ends its calls on a platform thread too.
         try {
             socket.setTcpNoDelay(true);
             socket.connect(server, millis(timeoutNanos));

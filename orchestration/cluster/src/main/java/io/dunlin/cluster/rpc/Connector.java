@@ -60,7 +60,7 @@ public final class Connector {
             return link;
         }
         var winner = new CompletableFuture<Link>();
-        var socket = new Socket();
+        Socket socket = ClusterThreads.interruptibleSocket();
         try {
             Link link = race(to, tls, timeout, socket, winner);
             if (link.isTunneled()) {

@@ -58,7 +58,7 @@ public final class Link implements Closeable {
      * @throws IOException if the manager is unreachable; the message includes its address
      */
     public static Link connect(InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
-        return connect(new Socket(), to, tls, timeout);
+        return connect(ClusterThreads.interruptibleSocket(), to, tls, timeout);
     }
 
     /** Connects with an unconnected socket, which another thread may close to abort the attempt. */

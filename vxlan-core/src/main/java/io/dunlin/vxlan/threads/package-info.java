@@ -1,0 +1,5 @@
+/** Threads and locks that keep working on a JDK whose virtual threads are pinned inside monitors. Not API. */
+@NullMarked
+package io.dunlin.vxlan.threads;
+
+import org.jspecify.annotations.NullMarked;
