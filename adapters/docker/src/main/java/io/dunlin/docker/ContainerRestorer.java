@@ -5,6 +5,7 @@ import io.dunlin.docker.engine.EngineException;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class ContainerRestorer {
 
     /** Starts reattaching the saved containers in the background. */
     void start() {
-        Thread.ofVirtual().name("docker-restore").start(() -> {
+        BlockingThreads.builder().name("docker-restore").start(() -> {
             List<Attachment> before = state.attachments().stream()
                     .filter(Attachment::isJoined)
                     .sorted(Comparator.comparing(
@@ -82,7 +83,7 @@ final class ContainerRestorer {
                 .collect(Collectors.groupingBy(Attachment::sandbox))
                 .values()
                 .forEach(container ->
-                        Thread.ofVirtual().name("docker-restore").start(RestartingLoop.of(() -> restore(container))));
+                        BlockingThreads.builder().name("docker-restore").start(RestartingLoop.of(() -> restore(container))));
     }
 
     private String networkName(Attachment joined) {

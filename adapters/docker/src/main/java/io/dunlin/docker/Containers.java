@@ -9,6 +9,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class Containers {
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
-        Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(container, joined));
+        BlockingThreads.builder().name("docker-settle").start(() -> finishSetup(container, joined));
         return device;
     }
 
@@ -317,7 +318,7 @@ final class Containers {
         dns.started(joined.reservation(), pid, joined.services());
         LOG.info(log, "container " + joined.name() + " is reattached: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
-            Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
+            BlockingThreads.builder().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
             return;
         }
         retryServices(joined);

@@ -5,6 +5,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,7 +76,7 @@ final class DockerNetworks {
             state.removeNetwork(network.id());
             throw e;
         }
-        Thread.ofVirtual().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network)));
+        BlockingThreads.builder().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network)));
     }
 
     /**
@@ -141,7 +142,7 @@ final class DockerNetworks {
     void restore() {
         state.networks()
                 .forEach(network ->
-                        Thread.ofVirtual().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network))));
+                        BlockingThreads.builder().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network))));
     }
 
     /** Keeps a network from being reported as idle until {@link #endReservation} is called. */

@@ -8,6 +8,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ final class MeshPorts {
                 ports.changes.release();
             }
         });
-        Thread.ofVirtual().name("docker-mesh").start(() -> ports.run(watch));
+        BlockingThreads.builder().name("docker-mesh").start(() -> ports.run(watch));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.StandIns;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -51,7 +52,7 @@ final class OrphanCleaner {
     }
 
     void start() {
-        Thread.ofVirtual().name("docker-tidying").start(RestartingLoop.of(this::run));
+        BlockingThreads.builder().name("docker-tidying").start(RestartingLoop.of(this::run));
     }
 
     private void run() {

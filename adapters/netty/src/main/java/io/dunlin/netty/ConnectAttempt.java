@@ -2,6 +2,7 @@ package io.dunlin.netty;
 
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.TcpSockets;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
@@ -69,7 +70,7 @@ final class ConnectAttempt {
                 onFailure.accept(address.cause());
             }
         });
-        Thread.ofVirtual().name("dunlin-name").start(() -> resolve(host, address));
+        BlockingThreads.builder().name("dunlin-name").start(() -> resolve(host, address));
     }
 
     private void resolve(SocketHost host, Promise<InetAddress> address) {
@@ -101,7 +102,7 @@ final class ConnectAttempt {
         };
         neighborCheck = channel.eventLoop()
                 .schedule(
-                        () -> Thread.startVirtualThread(check),
+                        () -> BlockingThreads.builder().start(check),
                         TcpSockets.NEIGHBOR_TIMEOUT.toNanos(),
                         TimeUnit.NANOSECONDS);
     }

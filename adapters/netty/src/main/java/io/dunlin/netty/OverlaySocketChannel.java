@@ -2,6 +2,7 @@ package io.dunlin.netty;
 
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelFuture;
@@ -396,7 +397,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
          */
         @Override
         protected @Nullable Executor prepareToClose() {
-            return isActive() && config.getSoLinger() > 0 ? Thread::startVirtualThread : null;
+            return isActive() && config.getSoLinger() > 0 ? BlockingThreads.builder()::start : null;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -41,7 +42,7 @@ public interface Response {
          */
         default Thread interruptOnDisconnect() {
             Thread caller = Thread.currentThread();
-            return Thread.ofVirtual().start(() -> {
+            return BlockingThreads.builder().start(() -> {
                 awaitDisconnect();
                 caller.interrupt();
             });

@@ -4,6 +4,7 @@ import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.KernelSendBuffer;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -62,7 +63,7 @@ public final class ForwardedPort implements Forwarding {
         this.dialer = dialer;
         this.budget = budget;
         this.errors = errors;
-        Thread.ofVirtual().name("forward").start(RestartingLoop.of(this::accept));
+        BlockingThreads.builder().name("forward").start(RestartingLoop.of(this::accept));
     }
 
     @Override
@@ -97,7 +98,7 @@ public final class ForwardedPort implements Forwarding {
             reset(client);
             errors.accept("the node's TCP memory is exhausted: rejected a new connection");
         } else {
-            Thread.ofVirtual().name("forwarded").start(() -> serve(client));
+            BlockingThreads.builder().name("forwarded").start(() -> serve(client));
         }
     }
 
@@ -125,7 +126,7 @@ public final class ForwardedPort implements Forwarding {
             if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
-            Thread responses = Thread.ofVirtual()
+            Thread responses = BlockingThreads.builder()
                     .name("forwarded-back")
                     .start(() -> relay(client, workload, () -> {
                         copy(workload.getInputStream(), sinkOf(client));

@@ -6,6 +6,7 @@ import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -59,7 +60,7 @@ public final class ForwardedUdpPort implements Forwarding {
             channel.close();
             throw e;
         }
-        Thread.ofVirtual().name("forward-udp").start(RestartingLoop.of(this::run));
+        BlockingThreads.builder().name("forward-udp").start(RestartingLoop.of(this::run));
     }
 
     @Override
@@ -102,7 +103,7 @@ public final class ForwardedUdpPort implements Forwarding {
             throw new IOException("the node's connection memory is exhausted: rejected a new client");
         }
         clients.put(client, socket);
-        Thread.ofVirtual().name("forwarded-udp").start(() -> relayReplies(client, socket));
+        BlockingThreads.builder().name("forwarded-udp").start(() -> relayReplies(client, socket));
         return socket;
     }
 

@@ -10,6 +10,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PacketCapture;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -45,7 +46,7 @@ record CaptureHandler(OverlayNode node, LocalNetworks networks) {
 
     private static void send(PacketCapture capture, Response.Client client) throws IOException {
         // A client that only half-closes the connection still receives the buffered packets and the totals.
-        Thread watcher = Thread.ofVirtual().start(() -> {
+        Thread watcher = BlockingThreads.builder().start(() -> {
             client.awaitDisconnect();
             capture.stop();
         });

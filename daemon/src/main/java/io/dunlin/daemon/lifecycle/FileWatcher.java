@@ -1,6 +1,7 @@
 package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
@@ -32,7 +33,7 @@ public final class FileWatcher implements AutoCloseable {
 
     private final Path file;
     private final WatchService events = FileSystems.getDefault().newWatchService();
-    private final Thread thread = Thread.ofVirtual().name("file-watch").unstarted(RestartingLoop.of(this::run));
+    private final Thread thread = BlockingThreads.builder().name("file-watch").unstarted(RestartingLoop.of(this::run));
     private Runnable onChange = () -> {};
     private Optional<FileVersion> seen;
 

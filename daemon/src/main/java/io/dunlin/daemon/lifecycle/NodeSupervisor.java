@@ -12,6 +12,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class NodeSupervisor implements AutoCloseable {
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread addressMonitor =
-            Thread.ofVirtual().name("address-follower").unstarted(RestartingLoop.of(this::monitorAddress));
+            BlockingThreads.builder().name("address-follower").unstarted(RestartingLoop.of(this::monitorAddress));
 
     /**
      * Starts the node.
@@ -111,7 +112,7 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void awaitReady(RunningNode started) {
-        Thread.ofVirtual().name("readiness").start(() -> {
+        BlockingThreads.builder().name("readiness").start(() -> {
             try {
                 if (started.awaitReady()) {
                     ready.complete(null);

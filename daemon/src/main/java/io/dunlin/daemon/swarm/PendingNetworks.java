@@ -6,6 +6,7 @@ import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.assembly.NetworkAgent;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ final class PendingNetworks implements AutoCloseable {
                 LOG.warn(log, line);
             }
         };
-        this.thread = Thread.ofVirtual().name("late-networks").start(RestartingLoop.of(() -> {
+        this.thread = BlockingThreads.builder().name("late-networks").start(RestartingLoop.of(() -> {
             try {
                 while (!pending.isEmpty()) {
                     Thread.sleep(POLL_INTERVAL);

@@ -1,6 +1,7 @@
 package io.dunlin.node.local;
 
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -159,7 +160,7 @@ public final class LocalServer implements AutoCloseable {
         boolean isServed = false;
         try {
             if (connections.admit(connection)) {
-                Thread.ofVirtual().name(name + "-connection").start(() -> serve(connection));
+                BlockingThreads.builder().name(name + "-connection").start(() -> serve(connection));
                 isServed = true;
             }
         } finally {

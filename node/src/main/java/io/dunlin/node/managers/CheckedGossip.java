@@ -4,6 +4,7 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.records.NodeRecordSigner;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -56,7 +57,7 @@ public final class CheckedGossip {
             isUpdated.set(true);
             wakeups.release();
         });
-        this.thread = Thread.ofVirtual()
+        this.thread = BlockingThreads.builder()
                 .name("dunlin-allocations-" + self)
                 .unstarted(RestartingLoop.of(this::run, "checking gossip", errors));
     }

@@ -3,6 +3,7 @@ package io.dunlin.node.services;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -60,7 +61,7 @@ public final class HealthChecks {
 
     /** Returns an executor that runs each probe on a new virtual thread. */
     public static Executor probeExecutor() {
-        return task -> Thread.ofVirtual().name("dunlin-health").start(task);
+        return task -> BlockingThreads.builder().name("dunlin-health").start(task);
     }
 
     /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */

@@ -6,6 +6,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.services.PolicyFile.Network;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ public final class PolicyStore {
         }
         changes++;
         if (!hasWriter) {
-            Thread.ofVirtual().name("policy-store").start(RestartingLoop.of(this::writeUntilCurrent));
+            BlockingThreads.builder().name("policy-store").start(RestartingLoop.of(this::writeUntilCurrent));
             hasWriter = true;
         }
     }

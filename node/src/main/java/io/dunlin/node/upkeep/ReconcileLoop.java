@@ -1,6 +1,7 @@
 package io.dunlin.node.upkeep;
 
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,7 +62,7 @@ public final class ReconcileLoop implements AutoCloseable {
         Worker(ResourceReconciler reconciler, String name) {
             this.name = name;
             this.reconciler = reconciler;
-            this.thread = Thread.ofVirtual().name("upkeep " + name).unstarted(RestartingLoop.of(this::run));
+            this.thread = BlockingThreads.builder().name("upkeep " + name).unstarted(RestartingLoop.of(this::run));
         }
 
         private Duration reconcileOnce() {

@@ -1,6 +1,7 @@
 package io.dunlin.node.upkeep;
 
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -37,7 +38,7 @@ public final class RouteMonitor implements AutoCloseable {
      */
     public static RouteMonitor start(String endpoint, RouteRestorer restorer) {
         var monitor = new RouteMonitor(restorer);
-        Thread.ofVirtual().name("routes of " + endpoint).start(RestartingLoop.of(monitor::run));
+        BlockingThreads.builder().name("routes of " + endpoint).start(RestartingLoop.of(monitor::run));
         return monitor;
     }
 

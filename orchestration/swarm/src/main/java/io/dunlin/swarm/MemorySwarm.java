@@ -19,6 +19,7 @@ import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 
 /**
  * An in-memory swarm in a single JVM, for testing applications that embed {@link SwarmNode}. It needs no sockets, files
@@ -172,7 +172,7 @@ public final class MemorySwarm implements AutoCloseable {
     public synchronized void close() throws IOException {
         var failures = new ConcurrentLinkedQueue<IOException>();
         // Close the nodes in parallel, because each node waits for its tasks' connections to drain.
-        try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var all = BlockingThreads.executor()) {
             for (Member member : members.values()) {
                 all.execute(() -> {
                     try {

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.lang.ref.Cleaner.Cleanable;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.ReferenceQueue;
@@ -65,7 +66,7 @@ final class SocketCleaner {
 
     /** Starts a thread that retains nothing from the thread that happens to open the first socket. */
     private Thread start() {
-        Thread started = Thread.ofVirtual()
+        Thread started = BlockingThreads.builder()
                 .name(threadName)
                 .inheritInheritableThreadLocals(false)
                 .unstarted(this::run);

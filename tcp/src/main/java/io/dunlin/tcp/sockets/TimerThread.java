@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
@@ -29,7 +30,7 @@ final class TimerThread {
     TimerThread(String name, SocketHost host, Lock mutex) {
         this.host = host;
         this.mutex = mutex;
-        this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
+        this.thread = BlockingThreads.builder().name(name).unstarted(this::run);
     }
 
     void start() {

@@ -3,6 +3,7 @@ package io.dunlin.docker.dns;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -221,7 +221,7 @@ public final class ContainerDns {
             isClosed = true;
         }
         // Deleting an nftables table waits for an RCU grace period, so the proxies are stopped concurrently.
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = BlockingThreads.executor()) {
             members.keySet().forEach(reservation -> threads.execute(() -> leave(reservation)));
         }
     }

@@ -4,6 +4,7 @@ import io.dunlin.lb.dns.upstream.StreamMessages;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.PortRedirect;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -98,8 +99,8 @@ final class DnsProxy implements Closeable {
             throw e;
         }
         ByteBuffer buffer = ByteBuffer.allocate(Lookup.MAX_DATAGRAM);
-        Thread.ofVirtual().name("docker-dns-udp").start(RestartingLoop.of(() -> repeat(() -> receive(buffer))));
-        Thread.ofVirtual().name("docker-dns-tcp").start(RestartingLoop.of(() -> repeat(this::accept)));
+        BlockingThreads.builder().name("docker-dns-udp").start(RestartingLoop.of(() -> repeat(() -> receive(buffer))));
+        BlockingThreads.builder().name("docker-dns-tcp").start(RestartingLoop.of(() -> repeat(this::accept)));
     }
 
     @FunctionalInterface
@@ -189,7 +190,7 @@ final class DnsProxy implements Closeable {
             errors.accept("the containers on this host have too many pending queries");
             return false;
         }
-        Thread.ofVirtual().name("docker-dns-query").start(() -> {
+        BlockingThreads.builder().name("docker-dns-query").start(() -> {
             try {
                 var _ = attempt(step);
             } finally {

@@ -1,5 +1,6 @@
 package io.dunlin.docker.engine;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
@@ -25,7 +26,7 @@ final class Connection extends InputStream {
         this.socket = socket;
         this.timeout = timeout;
         this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        Thread.ofVirtual().start(this::closeOnTimeout);
+        BlockingThreads.builder().start(this::closeOnTimeout);
     }
 
     private void closeOnTimeout() {

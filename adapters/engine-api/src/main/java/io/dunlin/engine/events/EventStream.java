@@ -4,6 +4,7 @@ import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class EventStream {
     }
 
     void writeTo(OutputStream out) throws IOException, InterruptedException {
-        Thread reader = Thread.ofVirtual().name("dunlin-engine-events").start(this::followEngine);
+        Thread reader = BlockingThreads.builder().name("dunlin-engine-events").start(this::followEngine);
         backlog.setWriter(Thread.currentThread());
         try {
             writePast(out);

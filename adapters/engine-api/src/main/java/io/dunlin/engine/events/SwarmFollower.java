@@ -7,6 +7,7 @@ import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmWatch;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +64,7 @@ public final class SwarmFollower implements AutoCloseable {
     /** Switches to the node's current swarm. It waits briefly, so that the first change after an init is not missed. */
     private void refresh() {
         try {
-            var _ = Thread.ofVirtual()
+            var _ = BlockingThreads.builder()
                     .name("dunlin-engine-events")
                     .start(this::follow)
                     .join(START_TIMEOUT);
@@ -127,7 +128,7 @@ public final class SwarmFollower implements AutoCloseable {
                                 restart(error);
                             }
                         },
-                        Thread::startVirtualThread);
+                        BlockingThreads.builder()::start);
     }
 
     /** Reports what an init or a join has created before the swarm could be watched. */

@@ -7,6 +7,7 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmTask;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -81,7 +82,7 @@ final class LogStream {
                 .forEach(task -> logsByTask.put(task.id(), new TaskLog(task, options, false)));
         Optional<String> error;
         try (ExecutorService readers = Executors.newFixedThreadPool(
-                MAX_READERS, Thread.ofVirtual().name("dunlin-engine-logs").factory())) {
+                MAX_READERS, BlockingThreads.builder().name("dunlin-engine-logs").factory())) {
             try {
                 error = read(initial, readers);
             } finally {

@@ -6,6 +6,7 @@ import io.dunlin.engine.wire.Deadline;
 import io.dunlin.engine.wire.MessageReader;
 import io.dunlin.engine.wire.MessageWriter;
 import io.dunlin.node.local.LocalServer;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -207,7 +208,7 @@ final class Client {
      * the connection, so the thread may outlive the request; it must end when input or the end of the stream arrives.
      */
     void readInBackground(Runnable task) {
-        background = Thread.ofVirtual().name("engine-api-input").start(task);
+        background = BlockingThreads.builder().name("engine-api-input").start(task);
     }
 
     void awaitBackground() throws InterruptedIOException {

@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousCloseException;
@@ -121,7 +122,7 @@ public final class ControlClient implements AutoCloseable {
     }
 
     private <R> R exchange(JsonNode request, Class<R> replyType, Duration delay, Runnable onDelay) throws IOException {
-        Thread timer = Thread.ofVirtual().start(() -> {
+        Thread timer = BlockingThreads.builder().start(() -> {
             try {
                 Thread.sleep(delay);
             } catch (InterruptedException e) {

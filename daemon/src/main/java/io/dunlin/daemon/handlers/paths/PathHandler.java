@@ -14,6 +14,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
         List<Callable<PingReply.Probe>> probes = target.nodes().stream()
                 .<Callable<PingReply.Probe>>map(name -> () -> probe(name, timeout))
                 .toList();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = BlockingThreads.executor()) {
             var results = new ArrayList<PingReply.Probe>();
             for (Future<PingReply.Probe> result : threads.invokeAll(probes)) {
                 results.add(result.get());

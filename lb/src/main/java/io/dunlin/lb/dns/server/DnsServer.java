@@ -4,6 +4,7 @@ import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.StreamMessages;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.BindException;
@@ -99,7 +100,7 @@ public final class DnsServer implements AutoCloseable {
             var listener = new ServerSocket(port, MAX_CONNECTIONS, address.getAddress());
             var server = new DnsServer(datagrams, listener, zone, forwarder, nanoClock);
             Thread.ofPlatform().name("dunlin-dns-udp").daemon().start(server::answerDatagrams);
-            Thread.ofVirtual().name("dunlin-dns-tcp").start(server::accept);
+            BlockingThreads.builder().name("dunlin-dns-tcp").start(server::accept);
             return server;
         } catch (IOException | RuntimeException e) {
             datagrams.close();
@@ -170,7 +171,7 @@ public final class DnsServer implements AutoCloseable {
                     connection.close();
                     return;
                 }
-                Thread.ofVirtual().name("dunlin-dns-connection").start(() -> serve(connection));
+                BlockingThreads.builder().name("dunlin-dns-connection").start(() -> serve(connection));
             } catch (IOException | OutOfMemoryError e) {
                 if (!isClosed) {
                     LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // UDP queries are still answered during the pause.

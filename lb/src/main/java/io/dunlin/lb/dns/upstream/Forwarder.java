@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns.upstream;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +45,7 @@ public final class Forwarder implements AutoCloseable {
         this.maxInFlight = config.maxInFlight();
         this.maxPerClient = config.maxPerAsker();
         this.threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("dunlin-dns-", 0).factory());
+                BlockingThreads.builder().name("dunlin-dns-", 0).factory());
         this.resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, search), this::runInBackground);
     }
 

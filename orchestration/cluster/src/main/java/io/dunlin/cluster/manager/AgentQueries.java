@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -83,7 +83,7 @@ record AgentQueries(
                 .string(node)
                 .byteArray(query)
                 .toBytes();
-        try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var others = ClusterThreads.executor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> {
                     try {
@@ -117,7 +117,7 @@ record AgentQueries(
                 .byteArray(reply)
                 .toBytes();
         var isAccepted = new AtomicBoolean();
-        try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var others = ClusterThreads.executor()) {
             for (InetSocketAddress manager :
                     book.others(consensus.identity().self().node())) {
                 others.execute(() -> {

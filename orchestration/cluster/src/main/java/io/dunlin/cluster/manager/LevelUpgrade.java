@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.Closeable;
@@ -28,7 +29,7 @@ final class LevelUpgrade implements Closeable {
         this.store = store;
         this.timer = new RoundTimer(host);
         store.stateListeners().addObserver(timer::wake);
-        this.thread = Thread.ofVirtual().name("dunlin-level-upgrade").start(RestartingLoop.of(this::run));
+        this.thread = ClusterThreads.builder().name("dunlin-level-upgrade").start(RestartingLoop.of(this::run));
     }
 
     private void run() {

@@ -4,6 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
@@ -71,7 +71,7 @@ record LivenessCheck(
      */
     Set<String> probeAll(String self, Set<String> nodes) throws IOException {
         Set<String> alive = ConcurrentHashMap.newKeySet();
-        try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var others = ClusterThreads.executor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> alive.addAll(probeRemotely(manager, nodes)));
             }

@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcClient;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
@@ -47,7 +47,7 @@ final class ManagerDiscovery implements Closeable {
         this.rpc = rpc;
         this.store = store;
         this.host = host;
-        this.thread = Thread.ofVirtual().name("dunlin-meetings").start(RestartingLoop.of(this::run));
+        this.thread = ClusterThreads.builder().name("dunlin-meetings").start(RestartingLoop.of(this::run));
     }
 
     /**
@@ -92,7 +92,7 @@ final class ManagerDiscovery implements Closeable {
         List<String> others =
                 book.nodes().stream().filter(id -> !id.equals(self)).toList();
         failures.keySet().retainAll(others);
-        try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var all = ClusterThreads.executor()) {
             for (String other : others) {
                 book.find(other).ifPresent(address -> all.execute(() -> exchange(other, address)));
             }

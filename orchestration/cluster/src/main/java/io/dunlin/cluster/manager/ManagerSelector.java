@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -171,7 +172,7 @@ final class ManagerSelector {
                 return last;
             }
             var started = new Ping(address, new CompletableFuture<>(), host.deadline(PING_INTERVAL));
-            Thread.ofVirtual().name("dunlin-ping").start(() -> started.failure().complete(sendPing(address)));
+            ClusterThreads.builder().name("dunlin-ping").start(() -> started.failure().complete(sendPing(address)));
             return started;
         });
     }

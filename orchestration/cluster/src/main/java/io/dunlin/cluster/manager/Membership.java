@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.raft.CorruptLogException;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.state.ClusterState;
@@ -79,7 +80,7 @@ public final class Membership implements ClusterMember, Closeable {
                 manager);
         this.timer = new RoundTimer(setup.host());
         listeners.add(_ -> timer.wake());
-        this.reconciler = Thread.ofVirtual().name("dunlin-membership").unstarted(RestartingLoop.of(this::run));
+        this.reconciler = ClusterThreads.builder().name("dunlin-membership").unstarted(RestartingLoop.of(this::run));
     }
 
     /**
@@ -362,7 +363,7 @@ public final class Membership implements ClusterMember, Closeable {
         if (hasDeparted.getAndSet(true)) {
             return;
         }
-        Thread request = Thread.ofVirtual().name("dunlin-departure").start(() -> {
+        Thread request = ClusterThreads.builder().name("dunlin-departure").start(() -> {
             try {
                 var _ = worker.change(new Command.RemoveTemporaryNode(node()));
             } catch (IOException e) {

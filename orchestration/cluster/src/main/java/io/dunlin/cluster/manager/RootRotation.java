@@ -3,6 +3,7 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.RootCa;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcClient;
@@ -75,7 +76,7 @@ final class RootRotation implements Closeable {
         this.host = host;
         this.timer = new RoundTimer(host);
         store.stateListeners().addObserver(timer::wake);
-        this.thread = Thread.ofVirtual().name("dunlin-root-rotation").start(RestartingLoop.of(this::run));
+        this.thread = ClusterThreads.builder().name("dunlin-root-rotation").start(RestartingLoop.of(this::run));
     }
 
     /** Starts a rotation, and returns once the nodes have been told to renew their certificates. */

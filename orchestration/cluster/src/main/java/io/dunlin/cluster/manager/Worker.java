@@ -7,6 +7,7 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
@@ -59,7 +60,7 @@ public final class Worker implements Closeable {
     private volatile Optional<Assignments> assignments;
     private volatile String renewalError = "";
     private final QueryResponder queries =
-            new QueryResponder(Thread.ofVirtual().name("dunlin-query")::start, this::sendReply);
+            new QueryResponder(ClusterThreads.builder().name("dunlin-query")::start, this::sendReply);
     // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
     private Optional<Assignments> delivered = Optional.empty();
     private long version = VersionedUpdate.NO_VERSION;
@@ -98,7 +99,7 @@ public final class Worker implements Closeable {
                 connector,
                 setup.host(),
                 setup.commitTimeout());
-        this.poller = Thread.ofVirtual().name("dunlin-follower").unstarted(RestartingLoop.of(this::pollLoop));
+        this.poller = ClusterThreads.builder().name("dunlin-follower").unstarted(RestartingLoop.of(this::pollLoop));
     }
 
     /** Starts the worker of a node that has just joined. */

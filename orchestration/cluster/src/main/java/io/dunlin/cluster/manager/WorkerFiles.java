@@ -1,6 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import java.io.Closeable;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class WorkerFiles implements Closeable {
         deferred.remove(name);
         pending.put(name, content);
         if (retrier == null && !isClosed && !flush()) {
-            retrier = Thread.ofVirtual().name("dunlin-node-files").start(RestartingLoop.of(this::retry));
+            retrier = ClusterThreads.builder().name("dunlin-node-files").start(RestartingLoop.of(this::retry));
         }
     }
 
@@ -107,7 +108,7 @@ final class WorkerFiles implements Closeable {
     synchronized void writeLater(String name, Supplier<byte[]> content) {
         deferred.put(name, content);
         if (delayer == null && !isClosed) {
-            delayer = Thread.ofVirtual().name("dunlin-node-files").start(() -> {
+            delayer = ClusterThreads.builder().name("dunlin-node-files").start(() -> {
                 try {
                     host.pause(WRITE_DELAY);
                     writeDeferred();

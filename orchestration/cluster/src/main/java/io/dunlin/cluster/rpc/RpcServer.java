@@ -126,7 +126,7 @@ public final class RpcServer implements Closeable {
     private static RpcServer serve(
             ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
         var rpcServer = new RpcServer(server, tls, handlers, tunnels);
-        Thread.ofVirtual().name("dunlin-gate").start(() -> {
+        ClusterThreads.builder().name("dunlin-gate").start(() -> {
             try {
                 RestartingLoop.of(rpcServer::run).run();
             } finally {
@@ -163,7 +163,7 @@ public final class RpcServer implements Closeable {
                     return;
                 }
                 unauthenticated.add(plain, plain.getInetAddress()).ifPresent(this::close);
-                Thread.ofVirtual().name("dunlin-link").start(() -> dispatch(plain));
+                ClusterThreads.builder().name("dunlin-link").start(() -> dispatch(plain));
             } catch (IOException e) {
                 if (server.isClosed()) {
                     return;

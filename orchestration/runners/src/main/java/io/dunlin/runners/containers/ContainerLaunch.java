@@ -12,6 +12,7 @@ import io.dunlin.runners.programs.SecretFiles;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -74,7 +75,7 @@ final class ContainerLaunch {
 
     private RunningTask launchUninterruptibly(ObjectNode config) throws IOException {
         var result = new CompletableFuture<RunningTask>();
-        Thread.ofVirtual().name("dunlin-container-start").start(() -> {
+        BlockingThreads.builder().name("dunlin-container-start").start(() -> {
             try {
                 result.complete(launch(config));
             } catch (IOException | RuntimeException | Error e) {

@@ -8,6 +8,7 @@ import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.io.linux.MountNamespace;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,7 +155,7 @@ final class EngineApiMounts {
                 log,
                 "killing container " + name + ", because the Engine API socket cannot be mounted in it again: "
                         + cause.getMessage());
-        Thread.ofVirtual().name("dunlin-container-kill").start(() -> {
+        BlockingThreads.builder().name("dunlin-container-kill").start(() -> {
             try {
                 engine.kill(mounted.container());
             } catch (IOException e) {

@@ -11,6 +11,7 @@ import io.dunlin.runners.programs.NamespaceSockets;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +51,7 @@ final class RunningContainer implements RunningTask {
         this.probe = new HealthProbe(host.api(), container);
         var _ = ended.whenComplete((_, _) -> host.apiMounts().forget(container));
         if (state.isRunning()) {
-            Thread.ofVirtual().name("dunlin-container").start(RestartingLoop.of(this::await));
+            BlockingThreads.builder().name("dunlin-container").start(RestartingLoop.of(this::await));
         } else {
             ended.complete(state.exitCode());
         }

@@ -1,6 +1,7 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.swarm.ProbeResult;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ final class HealthProbe {
     static ProbeResult await(Process process, Duration timeout) throws InterruptedException {
         var output = new ByteArrayOutputStream();
         Thread reader =
-                Thread.ofVirtual().name("dunlin-health-output").start(() -> read(process.getInputStream(), output));
+                BlockingThreads.builder().name("dunlin-health-output").start(() -> read(process.getInputStream(), output));
         boolean hasExited;
         try {
             hasExited = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);

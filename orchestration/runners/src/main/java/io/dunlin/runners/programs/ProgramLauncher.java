@@ -1,6 +1,7 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.runners.output.OutputFile;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -202,7 +203,7 @@ record ProgramLauncher(
      * shell reads it.
      */
     private static void sendLater(byte[] script, Process leader) {
-        Thread.ofVirtual().name("dunlin-task-environment").start(() -> send(script, leader));
+        BlockingThreads.builder().name("dunlin-task-environment").start(() -> send(script, leader));
     }
 
     private static void send(byte[] script, Process leader) {

@@ -6,6 +6,7 @@ import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ final class ProgramTask implements RunningTask {
         this.signal = signal;
         this.cleanup = cleanup;
         if (files.logger().isEmpty()) {
-            Thread.ofVirtual()
+            BlockingThreads.builder()
                     .name("dunlin-output")
                     .start(RestartingLoop.of(() -> trimPeriodically(new OutputFile(files.output()))));
         }

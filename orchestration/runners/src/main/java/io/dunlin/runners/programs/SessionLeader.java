@@ -1,6 +1,7 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ record SessionLeader(ProcessHandle process, ProcessIdentity identity, Completabl
     static SessionLeader adopted(ProcessHandle process, TaskFiles files) throws IOException {
         ProcessIdentity identity = ProcessIdentity.of(process);
         var ended = new CompletableFuture<Integer>();
-        Thread.ofVirtual().name("dunlin-adopted-program").start(RestartingLoop.of(() -> {
+        BlockingThreads.builder().name("dunlin-adopted-program").start(RestartingLoop.of(() -> {
             try {
                 CompletableFuture<ProcessHandle> exit = process.onExit();
                 while (isRunning(process, files) && !completesWithin(exit, EXIT_POLL_INTERVAL)) {

@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -27,7 +28,7 @@ final class ManagerContactMonitor implements AutoCloseable {
     private final Thread thread;
 
     ManagerContactMonitor(Membership membership, Host host, Consumer<String> log) {
-        this.thread = Thread.ofVirtual().name("swarm-trouble").start(RestartingLoop.of(() -> {
+        this.thread = BlockingThreads.builder().name("swarm-trouble").start(RestartingLoop.of(() -> {
             try {
                 int failedPolls = 0;
                 boolean isOwnManager = false;

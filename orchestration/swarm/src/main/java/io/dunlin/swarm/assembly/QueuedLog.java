@@ -1,5 +1,6 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -25,7 +26,7 @@ final class QueuedLog implements Consumer<String>, Closeable {
             TIMEOUT_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(CAPACITY),
-            Thread.ofVirtual().name("dunlin-swarm-log").factory(),
+            BlockingThreads.builder().name("dunlin-swarm-log").factory(),
             (delivery, _) -> delivery.run());
 
     QueuedLog(Consumer<String> listener) {

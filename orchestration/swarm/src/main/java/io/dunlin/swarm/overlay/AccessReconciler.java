@@ -6,6 +6,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ final class AccessReconciler {
         this.membership = membership;
         this.node = node;
         this.failures = new FailureLog(log);
-        this.thread = Thread.ofVirtual().name("dunlin-swarm-access").unstarted(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-swarm-access").unstarted(RestartingLoop.of(this::run));
     }
 
     void start() {

@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ final class AddressRequestQueue {
         this.rejectionListener = rejectionListener;
         this.membership = membership;
         this.host = host;
-        this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-wishes-" + node).start(RestartingLoop.of(this::run));
     }
 
     /**

@@ -20,6 +20,7 @@ import io.dunlin.node.addresses.HolderNames;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -84,7 +85,7 @@ final class ManagedAddresses implements AddressAuthority {
         this.beforeAttach = beforeAttach;
         this.requests = new AddressRequestQueue(membership.node(), membership, host, held::onRejected);
         membership.addListener(listener);
-        this.cleaner = Thread.ofVirtual()
+        this.cleaner = BlockingThreads.builder()
                 .name("dunlin-tidier-" + membership.node())
                 .start(RestartingLoop.of(() -> {
                     try {

@@ -3,6 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,7 +70,7 @@ final class ManagedGossipKeys implements AutoCloseable {
     private void startRetiring(Bytes key) {
         if (retiring.size() < MAX_RETIRING) {
             retiring.computeIfAbsent(
-                    key, _ -> Thread.ofVirtual().name("dunlin-gossip-key").start(() -> retireLater(key)));
+                    key, _ -> BlockingThreads.builder().name("dunlin-gossip-key").start(() -> retireLater(key)));
         }
     }
 

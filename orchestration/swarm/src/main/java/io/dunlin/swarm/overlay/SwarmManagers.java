@@ -13,6 +13,7 @@ import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -120,7 +121,7 @@ public final class SwarmManagers implements Managers {
         var rounds = new LeaderRounds(membership, host);
         keyRounds = rounds;
         var rotations = new RequestedRotations(membership, host.clock(), rotate);
-        keyRotator = Thread.ofVirtual()
+        keyRotator = BlockingThreads.builder()
                 .name("dunlin-turner-" + membership.node())
                 .start(RestartingLoop.of(() -> {
                     try {
@@ -173,7 +174,7 @@ public final class SwarmManagers implements Managers {
     @Override
     public void onHomeLinks(List<HostPort> dialed, boolean hasRoamed) {
         // Storing the addresses writes a file, and the caller must not block.
-        Thread.ofVirtual()
+        BlockingThreads.builder()
                 .name("dunlin-entry-points")
                 .start(() -> membership.onLinksChanged(
                         dialed.stream().map(HostPort::address).toList(), hasRoamed));

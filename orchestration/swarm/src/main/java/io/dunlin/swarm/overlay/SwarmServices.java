@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ public final class SwarmServices implements AutoCloseable {
         this.offer = offer;
         this.failures = new FailureLog(log);
         this.unreadable = new FailureLog(log);
-        this.thread = Thread.ofVirtual().name("dunlin-swarm-services").start(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-swarm-services").start(RestartingLoop.of(this::run));
         membership.addListener(listener);
     }
 

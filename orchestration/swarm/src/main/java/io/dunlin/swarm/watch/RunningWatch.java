@@ -8,6 +8,7 @@ import io.dunlin.cluster.manager.StateListeners;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmWatch;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -66,7 +67,7 @@ final class RunningWatch implements SwarmWatch {
             ended.completeExceptionally(e);
             throw e;
         }
-        Thread.ofVirtual().name("dunlin-swarm-watch").start(this::run);
+        BlockingThreads.builder().name("dunlin-swarm-watch").start(this::run);
     }
 
     private void run() {

@@ -16,6 +16,7 @@ import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.TaskReports;
 import io.dunlin.swarm.tasks.logs.TaskLogs;
 import io.dunlin.swarm.tasks.supervisor.TaskSupervisor;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,7 +96,7 @@ public final class TaskAgent implements AutoCloseable {
                 capacity,
                 new AgentEnvironment(
                         host,
-                        Thread.ofVirtual().factory(),
+                        BlockingThreads.builder().factory(),
                         hostname,
                         task -> new OverlayAttachments(networks, task),
                         log));

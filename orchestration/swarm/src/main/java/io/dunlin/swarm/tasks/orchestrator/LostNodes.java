@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -93,7 +94,7 @@ final class LostNodes implements AutoCloseable {
         this.member = member;
         this.host = host;
         this.gossipMembers = gossipMembers;
-        this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").unstarted(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-lost-nodes").unstarted(RestartingLoop.of(this::run));
     }
 
     void start() {

@@ -19,6 +19,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -158,7 +159,7 @@ public final class Orchestrator implements AutoCloseable {
         this.reaper = new TemporaryNodeReaper(host, gossipMembers, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
-        this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-task-leader").unstarted(RestartingLoop.of(this::run));
     }
 
     private static Set<String> liveNames(OverlayNode node) {
