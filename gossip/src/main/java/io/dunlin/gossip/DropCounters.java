@@ -3,12 +3,14 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Refused;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class DropCounters {
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** How long after a restart the other members may still send with a rotating key of the previous process. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** Limits how often a flood of undecryptable packets causes a search of the members. */
+    private static final long SEARCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Clock clock;
+    private final Predicate<InetAddress> isPeerHost;
     private final Observer observer;
     /**
      * The counter for each reason. The map is filled in the constructor and never modified, so any thread may read it.
      */
     private final Map<Enum<?>, Counter> counters = new HashMap<>();
 
-    DropCounters(Clock clock, Observer observer) {
+    /** @param isPeerHost tests whether another member, including one that has just departed, has an IP address */
+    DropCounters(Clock clock, Observer observer, Predicate<InetAddress> isPeerHost) {
+        this.isPeerHost = isPeerHost;
         this.clock = clock;
         this.observer = observer;
         for (DropReason reason : DropReason.values()) {
@@ -35,7 +46,8 @@ final class DropCounters {
             counters.put(reason, new Counter(clock.nanoTime()));
         }
         for (Refused reason : Refused.values()) {
-            counters.put(reason, new Counter(clock.nanoTime()));
+            long delay = reason == Refused.NO_KEY_FITS ? START_NANOS : 0;
+            counters.put(reason, new Counter(clock.nanoTime() + delay));
         }
     }
 
@@ -68,7 +80,14 @@ final class DropCounters {
         }
         counter.count.lazySet(counter.count.getPlain() + 1);
         long now = clock.nanoTime();
-        if (now - counter.nextReportNanos >= 0) {
+        if (now - counter.nextReportNanos < 0) {
+            return;
+        }
+        if (kind == Refused.NO_KEY_FITS && from != null && isPeerHost.test(from.getAddress())) {
+            // Members get a new key at slightly different times. One whose key stays wrong is reported as failed, and
+            // is reported here once it has been forgotten.
+            counter.nextReportNanos = now + SEARCH_INTERVAL_NANOS;
+        } else {
             counter.nextReportNanos = now + REPORT_INTERVAL_NANOS;
             observer.dropped(kind, what, from);
         }

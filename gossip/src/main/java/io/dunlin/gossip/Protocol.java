@@ -23,6 +23,7 @@ import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.StreamFramer;
 import io.dunlin.gossip.wire.TurningKeys;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ final class Protocol {
             ProtocolHooks routing) {
         this.config = config;
         this.routing = routing;
-        this.drops = new DropCounters(clock, observer);
+        this.drops = new DropCounters(clock, observer, this::isPeerHost);
         this.clock = new GuardedClock(clock, drops, () -> stopped);
         this.transport = transport;
         this.packets = packets;
@@ -301,6 +302,11 @@ final class Protocol {
      */
     Map<String, Long> drops() {
         return drops.snapshot();
+    }
+
+    private boolean isPeerHost(InetAddress host) {
+        return table.states().stream()
+                .anyMatch(each -> host.equals(each.address().getAddress()) && !each.name().equals(config.name()));
     }
 
     /** Returns the local health score, from 0 (best) to the profile's awarenessMax − 1 (worst). Thread-safe. */

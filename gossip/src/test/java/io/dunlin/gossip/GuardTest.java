@@ -14,7 +14,7 @@ class GuardTest {
 
     @Test
     void aTaskThatThrowsIsCountedAndTheNextOneRuns() {
-        var drops = new DropCounters(host, new Observer() {});
+        var drops = new DropCounters(host, new Observer() {}, _ -> false);
         var clock = new GuardedClock(host, drops, () -> false);
         var ran = new ArrayList<String>();
         clock.execute(() -> {
@@ -31,7 +31,7 @@ class GuardTest {
 
     @Test
     void nothingRunsOnceItIsStopped() {
-        var clock = new GuardedClock(host, new DropCounters(host, new Observer() {}), () -> true);
+        var clock = new GuardedClock(host, new DropCounters(host, new Observer() {}, _ -> false), () -> true);
         var ran = new ArrayList<String>();
         clock.schedule(10, () -> ran.add("late"));
         time.pass(20);

@@ -341,7 +341,7 @@ class ProtocolTest {
             public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
                 reports.add(reason.name());
             }
-        });
+        }, _ -> false);
         for (int i = 0; i < 100; i++) {
             peer.introduce(node, node.name, 1_000_000_000L + i);
             counters.count(DropReason.NAME_CONFLICT, node.name, peer.address());

@@ -12,9 +12,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class SimulatedCluster {
     private final List<Node> nodes = new ArrayList<>();
     private final Map<NodeState, NodeState> shared = new HashMap<>();
     private Watcher watcher = (by, what, member) -> {};
+    private final Set<Enum<?>> reportedDrops = new HashSet<>();
     private int hostsMade;
 
     /**
@@ -158,6 +161,7 @@ final class SimulatedCluster {
 
             @Override
             public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
+                reportedDrops.add(reason);
                 if (reason == DropReason.FAILED) {
                     throw new AssertionError("seed " + seed + ": " + name + " failed: " + what);
                 }
@@ -209,6 +213,11 @@ final class SimulatedCluster {
 
     void watch(Watcher watching) {
         watcher = watching;
+    }
+
+    /** Returns the reasons of the drops that any member has reported to its observer. */
+    Set<Enum<?>> reportedDrops() {
+        return reportedDrops;
     }
 
     long now() {
