@@ -97,6 +97,17 @@ class SwarmHealthTest {
     }
 
     @Test
+    void aRemovedNodeThatGossipStillListsIsNoProblem() throws IOException {
+        swarm.worker("h2");
+        await(() -> manager.overlay().peers().find("h2").isPresent());
+        swarm.cutOff("h2");
+
+        manager.swarm().remove("h2", true);
+
+        assertThat(problems(manager)).isEmpty();
+    }
+
+    @Test
     void aServiceBelowItsReplicaCountIsAProblemUntilItIsRepaired() throws IOException {
         create("good", GOOD, Replicas.of(2));
         create("idle", BROKEN, Replicas.of(0));

@@ -200,7 +200,7 @@ public final class ClusterState {
     }
 
     /** Returns the names of the most recently removed nodes, except names that are in use again. */
-    List<String> removed() {
+    public List<String> removed() {
         return data.nodes.removed(data.temporary);
     }
 

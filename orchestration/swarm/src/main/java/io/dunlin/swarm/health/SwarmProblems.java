@@ -13,6 +13,7 @@ import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -125,7 +126,9 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                         Problem.NODE,
                         "node " + name,
                         "down: start it, or remove it with \"overlay-node node rm " + name + "\"")));
-        Set<String> known = state.nodes().stream().map(NodeEntry::name).collect(Collectors.toSet());
+        // Gossip lists a removed node until it has left or failed, which needs no operator.
+        Set<String> known = new HashSet<>(state.removed());
+        state.nodes().forEach(each -> known.add(each.name()));
         peers.stream()
                 .filter(name -> !known.contains(name))
                 .sorted()
