@@ -32,7 +32,7 @@ public final class MemoryPlatform extends PortablePlatform {
      * @param isReachable tests whether packets from the first address currently reach the second
      */
     public MemoryPlatform(BiPredicate<InetAddress, InetAddress> isReachable) {
-        super("in memory");
+        super("no sockets");
         this.underlay = new MemoryUnderlay(isReachable);
         this.gossip = new MemoryNetwork(isReachable);
     }

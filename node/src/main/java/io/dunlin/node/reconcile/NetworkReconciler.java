@@ -204,6 +204,7 @@ public final class NetworkReconciler {
             }
             wanted = after;
             commitPolicies(after);
+            logRemovedServices(diff);
             return new Change(diff, progress);
         } catch (RejectedStateException e) {
             rollBack(before, StateDiff.between(after.networks(), before.networks()));
@@ -211,6 +212,13 @@ public final class NetworkReconciler {
         } finally {
             closedPolicies.clear();
         }
+    }
+
+    /** A service may still exist on other nodes. Leaving a network is logged as a whole, without its services. */
+    private void logRemovedServices(StateDiff diff) {
+        diff.removed().stream()
+                .filter(item -> item.kind() == StateDiff.Kind.SERVICE && networks.containsKey(item.network()))
+                .forEach(item -> LOG.info(log, "stopped routing to service " + item.name()));
     }
 
     /**

@@ -52,7 +52,6 @@ public final class ServiceReconciler implements ResourceReconciler {
         if (handle != null) {
             try {
                 handle.close();
-                LOG.info(log, name + " is removed");
             } catch (IOException e) {
                 LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
             }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -107,15 +108,16 @@ class ReconcileLoopTest {
     @Test
     void aServiceNeedsNoThreadOnceItExistsAndCanStillBeRemoved() throws InterruptedException {
         var thread = new CompletableFuture<Thread>();
+        var isClosed = new AtomicBoolean();
         ServiceReconciler web = service(() -> {
             thread.complete(Thread.currentThread());
-            return () -> {};
+            return () -> isClosed.set(true);
         });
         try (var upkeep = new ReconcileLoop()) {
             var _ = upkeep.register(web, "web");
             thread.join().join();
             upkeep.unregister(List.of(web));
         }
-        assertThat(lines).contains("service web is removed");
+        assertThat(isClosed).isTrue();
     }
 }
