@@ -193,12 +193,6 @@
                   </includes>
                 </filter>
                 <filter>
-                  <artifact>io.microraft:*</artifact>
-                  <includes>
-                    <include>**</include>
-                  </includes>
-                </filter>
-                <filter>
                   <artifact>com.*:*</artifact>
                   <includes>
                     <include>**</include>

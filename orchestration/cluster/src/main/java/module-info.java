@@ -26,5 +26,6 @@ module io.dunlin.cluster {
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires static org.jspecify;
-    requires microraft;
+    requires org.slf4j;
+    requires static microraft; // The jar contains a relocated copy.
 }

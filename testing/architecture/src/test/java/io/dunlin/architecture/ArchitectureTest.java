@@ -37,6 +37,7 @@ class ArchitectureTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
             .importPackages("io.dunlin");
 
     /** The subpackages of node that each subpackage may use, in addition to {@code background} and the value types. */
@@ -232,7 +233,7 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.cluster.."))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                                "io.dunlin.cluster..", "io.dunlin.ipam..", "io.microraft..", "org.bouncycastle..")
+                                "io.dunlin.cluster..", "io.dunlin.ipam..", "io.microraft..", "org.bouncycastle..", "org.slf4j")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -533,6 +534,7 @@ class ArchitectureTest {
     void whatIsLoggedIsMadePrintable() {
         noClasses()
                 .that(not(resideInAPackage("io.dunlin.gossip.log")))
+                .and(not(nameMatching(".*\\.RaftLoggers")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("org.slf4j.."))
                 .check(CLASSES);
