@@ -7,27 +7,13 @@
   <packaging>pom</packaging>
   <name>Dunlin</name>
   <description>An overlay network in user space that embeds in a JVM</description>
-  <!-- The project has no public address yet. The domain .example is reserved (RFC 2606); replace it before
-       publishing. -->
-  <url>https://dunlin.example</url>
+  <!-- packaging/central-bundle adds the URL, the developers and the repository when it builds a release. -->
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
-  <developers>
-    <developer>
-      <name>The Dunlin authors</name>
-      <organization>Dunlin</organization>
-      <organizationUrl>https://dunlin.example</organizationUrl>
-    </developer>
-  </developers>
-  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://dunlin.example/dunlin.git</connection>
-    <developerConnection>scm:git:https://dunlin.example/dunlin.git</developerConnection>
-    <url>https://dunlin.example/dunlin.git</url>
-  </scm>
 
   <modules>
     <module>packaging/bom</module>
@@ -111,6 +97,11 @@
         <version>${project.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -762,13 +753,8 @@
       </modules>
     </profile>
     <profile>
-      <!-- Adds the Javadoc jars that Maven Central requires. Signing needs a key in MAVEN_GPG_KEY:
-               mvn -Prelease package
-               mvn -Prelease deploy -Dgpg.skip=false -DaltDeploymentRepository=NAME::URL -->
+      <!-- Adds the Javadoc jars that Maven Central requires. packaging/central-bundle uses it. -->
       <id>release</id>
-      <properties>
-        <gpg.skip>true</gpg.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -779,28 +765,14 @@
               <!-- Comments may refer to private classes, and self-explanatory parameters need no tag. -->
               <doclint>all,-missing,-reference</doclint>
               <failOnWarnings>true</failOnWarnings>
+              <notimestamp>true</notimestamp>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
-            <configuration>
-              <signer>bc</signer>
-            </configuration>
-            <executions>
-              <execution>
-                <id>sign</id>
-                <goals>
-                  <goal>sign</goal>
                 </goals>
               </execution>
             </executions>

@@ -8,27 +8,14 @@
   <packaging>pom</packaging>
   <name>Dunlin: bom</name>
   <description>The bill of materials: import it in dependencyManagement to align the versions of all modules</description>
-  <!-- The project has no public address yet. The domain .example is reserved (RFC 2606); replace it before
-       publishing. -->
-  <url>https://dunlin.example</url>
+  <!-- packaging/central-bundle adds the URL, the developers and the repository when it builds a release. -->
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
-  <developers>
-    <developer>
-      <name>The Dunlin authors</name>
-      <organization>Dunlin</organization>
-      <organizationUrl>https://dunlin.example</organizationUrl>
-    </developer>
-  </developers>
-  <scm>
-    <connection>scm:git:https://dunlin.example/dunlin.git</connection>
-    <developerConnection>scm:git:https://dunlin.example/dunlin.git</developerConnection>
-    <url>https://dunlin.example/dunlin.git</url>
-  </scm>
+  <!-- Exactly these modules are published. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -123,11 +110,6 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
-        <artifactId>testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.dunlin</groupId>
         <artifactId>cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -144,33 +126,4 @@
       </plugins>
     </pluginManagement>
   </build>
-  <profiles>
-    <profile>
-      <!-- This repeats the profile of the parent POM. -->
-      <id>release</id>
-      <properties>
-        <gpg.skip>true</gpg.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
-            <configuration>
-              <signer>bc</signer>
-            </configuration>
-            <executions>
-              <execution>
-                <id>sign</id>
-                <goals>
-                  <goal>sign</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

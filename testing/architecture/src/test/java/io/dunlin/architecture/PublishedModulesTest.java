@@ -19,8 +19,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 /**
- * Checks that the POM of every published module has the elements that Maven Central requires. The {@code release}
- * profile adds sources and Javadoc, and fails on any Javadoc warning.
+ * Checks that the POM of every published module has the elements that Maven Central requires. {@code
+ * packaging/central-bundle} adds the URL, the developers and the repository, and {@code central-test} checks those.
  */
 class PublishedModulesTest {
     private static final Path ROOT = Path.of("../..");
@@ -28,14 +28,7 @@ class PublishedModulesTest {
 
     /** The elements that a module inherits from its parent, if it has one. */
     private static final List<String> INHERITED = List.of(
-            "url",
-            "licenses/license/name",
-            "licenses/license/url",
-            "developers/developer/name",
-            "developers/developer/organization",
-            "scm/connection",
-            "scm/developerConnection",
-            "scm/url");
+            "licenses/license/name", "licenses/license/url");
 
     private static final List<String> OWN = List.of("name", "description");
 
@@ -101,8 +94,8 @@ class PublishedModulesTest {
     void missingElementsAreReported() throws Exception {
         assertThat(missing(parse("<project><parent><artifactId>dunlin</artifactId></parent><name>x</name></project>")))
                 .containsExactly("description");
-        assertThat(missing(parse("<project><name>x</name><description> </description><url>u</url></project>")))
-                .contains("description", "licenses/license/name", "scm/developerConnection")
-                .doesNotContain("name", "url");
+        assertThat(missing(parse("<project><name>x</name><description> </description></project>")))
+                .contains("description", "licenses/license/name")
+.doesNotContain("name");
     }
 }
