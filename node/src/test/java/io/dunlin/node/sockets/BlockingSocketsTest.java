@@ -192,7 +192,8 @@ class BlockingSocketsTest {
         try (Socket late = client.socketFactory().createSocket()) {
             assertThatThrownBy(() -> late.connect(new InetSocketAddress("10.0.0.3", 80), 50))
                     .isInstanceOf(SocketTimeoutException.class);
-            assertThat(late.isClosed()).isTrue();
+            assertThatThrownBy(() -> late.connect(new InetSocketAddress("10.0.0.3", 80), 50))
+                    .hasMessageMatching("Socket (is )?closed");
         }
     }
 

@@ -163,12 +163,20 @@ final class SocketOverTcp extends SocketImpl {
     /**
      * Connects to a remote address, resolving it through the overlay network's DNS if it is unresolved. An address is
      * unresolved if the application leaves name resolution to the socket, or if the operating system's resolver did not
-     * know the name. On failure, {@link java.net.Socket} closes itself.
+     * know the name. A failed attempt closes the socket.
      */
     @Override
     protected void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
         InetSocketAddress remote = host.resolve((InetSocketAddress) endpoint);
-        Deadline deadline = deadline(timeoutMillis);
+        try {
+            connect(remote, deadline(timeoutMillis));
+        } catch (IOException e) {
+            close(); // Before Java 24, Socket leaves this to its implementation, and the attempt would continue.
+            throw e;
+        }
+    }
+
+    private void connect(InetSocketAddress remote, Deadline deadline) throws IOException {
         TcpConnection attempt = startConnect(remote);
         if (deadline.remaining() > TcpSockets.NEIGHBOR_TIMEOUT.toNanos()) {
             if (awaitHandshake(attempt, host.deadline(TcpSockets.NEIGHBOR_TIMEOUT))) {
@@ -454,6 +462,7 @@ final class SocketOverTcp extends SocketImpl {
     protected <T> void setOption(SocketOption<T> option, T value) throws SocketException {
         host.lock();
         try {
+            settings.requireSupported(option);
             requireOpen();
             settings.set(option, value);
             applySettings();
@@ -487,8 +496,8 @@ final class SocketOverTcp extends SocketImpl {
     protected <T> T getOption(SocketOption<T> option) throws SocketException {
         host.lock();
         try {
-            requireOpen();
             settings.requireSupported(option);
+            requireOpen();
             return settings.get(option);
         } finally {
             unlock();
