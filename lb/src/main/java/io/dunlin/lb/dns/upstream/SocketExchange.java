@@ -8,8 +8,8 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * A DNS transport that opens one kernel socket per query, so that each query has its own source port. The socket is
  * connected, so the kernel filters out other senders and reports ICMP port unreachable errors. While waiting for a UDP
  * response, each query holds a receive buffer. The buffer is sized to the query's EDNS payload size, at most 4 KiB.
+ *
+ * <p>The sockets belong to channels, so that an interrupt ends a query on a platform thread too.
  */
 public final class SocketExchange implements Exchange {
     private static final int NANOS_PER_MILLI = 1_000_000;
@@ -51,7 +53,7 @@ public final class SocketExchange implements Exchange {
     }
 
     private Conversation openDatagrams(InetSocketAddress server) throws IOException {
-        var socket = new DatagramSocket((SocketAddress) null);
+        DatagramSocket socket = DatagramChannel.open().socket();
         try {
             bind(socket);
             socket.connect(server);
@@ -105,7 +107,7 @@ public final class SocketExchange implements Exchange {
     }
 
     private Conversation openStream(InetSocketAddress server, long timeoutNanos) throws IOException {
-        Socket socket = SocketChannel.open().socket(); // An interrupt ends its calls on a platform thread too.
+        Socket socket = SocketChannel.open().socket();
         try {
             socket.setTcpNoDelay(true);
             socket.connect(server, millis(timeoutNanos));

@@ -61,9 +61,9 @@ class RpcClientTest {
             for (int i = 0; i <= RpcServer.MAX_RAFT_THREADS; i++) {
                 try (var client = new RpcClient(() -> tls, () -> 0)) {
                     assertThat(client.call(server.address(), REQUEST, TIMEOUT).string())
-                            .isEqualTo("virtual");
+                            .isEqualTo("ordinary");
                     assertThat(client.call(server.address(), raft, TIMEOUT).string())
-                            .isEqualTo("virtual");
+                            .isEqualTo("ordinary");
                     assertThat(client.call(server.address(), raft, TIMEOUT).string())
                             .isEqualTo("platform");
                 }
@@ -80,8 +80,9 @@ class RpcClientTest {
 
         @Override
         public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
+            Thread thread = Thread.currentThread();
             return new ByteWriter()
-                    .string(Thread.currentThread().isVirtual() ? "virtual" : "platform")
+                    .string(thread.getName().equals("dunlin-link") ? "ordinary" : thread.isVirtual() ? "virtual" : "platform")
                     .toBytes();
         }
     }
