@@ -301,7 +301,9 @@ public final class OverlaySelector extends AbstractSelector {
         key.stop();
         selectedKeys.remove(key);
         keys.remove(key);
-        deregister(key);
+        if (key.channel().isRegistered()) { // Java 21 throws a NullPointerException if the registration has failed.
+            deregister(key);
+        }
     }
 
     @Override
