@@ -131,6 +131,7 @@
                 <excludes>
                   <exclude>org.jspecify:*</exclude>
                   <exclude>com.google.errorprone:*</exclude>
+                  <exclude>io.microraft:*</exclude> <!-- The jar of cluster has its own copy. -->
                   <!-- The agent does not serve Docker's Engine API. -->
                   <exclude>io.dunlin:engine-api</exclude>
                   <exclude>io.netty:*</exclude>
