@@ -415,7 +415,8 @@
 
   <profiles>
     <profile>
-      <!-- Lowers the version of each module's class files to java.minimum (docs/adr/0066). -->
+      <!-- Lowers the version of each module's class files to java.minimum, and fails if they use something that this
+           release lacks (docs/adr/0066). -->
       <id>class-files</id>
       <activation>
         <file>
@@ -446,6 +447,8 @@
                   <target>
                     <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
                     <lower directory="${project.build.outputDirectory}" release="${java.minimum}" />
+                    <taskdef name="gate" classname="io.dunlin.classfiles.GateTask" />
+                    <gate directory="${project.build.outputDirectory}" source="${java.release}" release="${java.minimum}" classpath="${toString:maven.compile.classpath}" />
                   </target>
                 </configuration>
               </execution>
@@ -456,9 +459,12 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <target>
+                  <!-- If tests are not compiled, their directory may hold outdated classes. -->
+                  <target unless="${maven.test.skip}">
                     <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
                     <lower directory="${project.build.testOutputDirectory}" release="${java.minimum}" />
+                    <taskdef name="gate" classname="io.dunlin.classfiles.GateTask" />
+                    <gate directory="${project.build.testOutputDirectory}" source="${java.release}" release="${java.minimum}" classpath="${toString:maven.test.classpath}" />
                   </target>
                 </configuration>
               </execution>
