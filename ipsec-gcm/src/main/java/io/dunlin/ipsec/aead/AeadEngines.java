@@ -32,8 +32,8 @@ public final class AeadEngines {
      * requested by name.
      */
     private static final List<Candidate> CANDIDATES = List.of(
-            new Candidate("ipsec-mb", IpsecMb::probe),
-            new Candidate("OpenSSL", Openssl::probe),
+            nativeCandidate("ipsec-mb", IpsecMb::probe),
+            nativeCandidate("OpenSSL", Openssl::probe),
             new Candidate("JDK", () -> new Probe.Found(new JdkCipher())),
             new Candidate("Bouncy Castle", BouncyCastle::probe));
 
@@ -43,6 +43,12 @@ public final class AeadEngines {
     private AeadEngines(List<Tested> tested, List<Probe.Missing> missing) {
         this.tested = tested;
         this.missing = missing;
+    }
+
+    /** The agent also runs on Java 17, which cannot call native code. */
+    private static Candidate nativeCandidate(String name, Supplier<Probe> probe) {
+        return new Candidate(
+                name, Runtime.version().feature() < 21 ? () -> new Probe.Missing(name, "needs Java 21") : probe);
     }
 
     /**

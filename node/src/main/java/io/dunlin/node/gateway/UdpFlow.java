@@ -8,6 +8,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -15,7 +16,6 @@ import java.nio.channels.SelectionKey;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
-import jdk.net.ExtendedSocketOptions;
 
 /**
  * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
@@ -93,11 +93,7 @@ final class UdpFlow implements EventLoop.Handler {
                 flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
             var opened = new UdpFlow(sockets, budget, client, flow, toWorkload, channel);
-            if (channel.supportedOptions().contains(ExtendedSocketOptions.IP_DONTFRAGMENT)) {
-                // Allow fragmentation in case the path MTU is below the overlay MTU. The workload would never see the
-                // ICMP error that it needs for path MTU discovery.
-                channel.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, false);
-            }
+            allowFragmentation(channel);
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
             var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
             if (!budget.tryReserveFlow(MEMORY)) {
@@ -108,6 +104,19 @@ final class UdpFlow implements EventLoop.Handler {
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
+        }
+    }
+
+    /**
+     * The path MTU may be below the overlay MTU, and the workload would never see the ICMP error that it needs for path
+     * MTU discovery. The option is found by name, because Java 17 lacks it.
+     */
+    @SuppressWarnings("unchecked") // IP_DONTFRAGMENT is a SocketOption<Boolean>
+    private static void allowFragmentation(DatagramChannel channel) throws IOException {
+        for (SocketOption<?> option : channel.supportedOptions()) {
+            if (option.name().equals("IP_DONTFRAGMENT")) {
+                channel.setOption((SocketOption<Boolean>) option, false);
+            }
         }
     }
 

@@ -20,6 +20,9 @@ public final class Linux {
      * is available.
      */
     public static Optional<String> unavailableReason() {
+        if (Runtime.version().feature() < 21) { // The agent also runs on Java 17.
+            return Optional.of("system calls need Java 21 or newer");
+        }
         return unavailableReason(
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
