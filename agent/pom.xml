@@ -192,7 +192,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application. -->
+        <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application, and
+             adds the classes for Java 17. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -217,6 +218,8 @@
                     <globmapper from="*" to="META-INF/dunlin-agent/*.data" />
                   </firstmatchmapper>
                 </unzip>
+                <taskdef name="java17" classname="io.dunlin.classfiles.Java17Task" />
+                <java17 directory="${contents}" source="${java.release}" unreachable="${project.basedir}/src/main/unreachable-on-17.txt" />
                 <pathconvert property="packages" pathsep=" " dirsep=".">
                   <sort>
                     <dirset dir="${contents}/META-INF/dunlin-agent" includes="com/** io/** org/**" />

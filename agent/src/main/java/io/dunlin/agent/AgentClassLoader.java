@@ -44,6 +44,11 @@ public final class AgentClassLoader extends ClassLoader {
     private static final String PREFIX = "META-INF/dunlin-agent/";
     private static final String SUFFIX = ".data";
 
+    /** Where the build puts a second copy of each class that it rewrote for Java 17 (docs/adr/0066). */
+    private static final String JAVA_17_PREFIX = "META-INF/dunlin-agent/17/";
+
+    private static final boolean IS_JAVA_17 = Runtime.version().feature() == 17;
+
     /** The names of the packages, separated by spaces. Finding them among the entries would slow down the start. */
     private static final String PACKAGES = "META-INF/dunlin-agent/packages";
 
@@ -143,7 +148,9 @@ public final class AgentClassLoader extends ClassLoader {
     }
 
     private @Nullable ZipEntry entry(String name) {
-        return jar.getEntry(PREFIX.concat(name).concat(SUFFIX));
+        String file = name.concat(SUFFIX);
+        ZipEntry copy = IS_JAVA_17 ? jar.getEntry(JAVA_17_PREFIX.concat(file)) : null;
+        return copy != null ? copy : jar.getEntry(PREFIX.concat(file));
     }
 
     /** Describes the loader's packages as an automatic module, and maps that module to the loader. */

@@ -10,7 +10,6 @@ import java.util.Set;
  * line instead of aborting. For the same reason it avoids recent APIs and loads the rest by name.
  */
 public final class Premain {
-    private static final int MIN_JAVA_VERSION = 25;
     private static final int FAILED = 1;
     private static final int BAD_INPUT = 2;
 
@@ -26,10 +25,10 @@ public final class Premain {
         if (isInheritedByCommandLine()) {
             return;
         }
-        if (!isRecentEnough(version)) {
+        if (!isSupported(version)) {
             exit(
                     BAD_INPUT,
-                    "the agent needs Java " + MIN_JAVA_VERSION + " or newer, but this is Java " + version + " ("
+                    "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
                             + System.getProperty("java.home") + "); in a checkout, tools/fetch-jdk downloads one");
         } else if (FIRST_OPTIONS.isEmpty()) {
             FIRST_OPTIONS.add(options);
@@ -64,9 +63,10 @@ public final class Premain {
                         .matches("(?s)(io\\.dunlin\\.cli\\.\\w+|\\S*overlay-node\\.jar)( .*)?");
     }
 
-    private static boolean isRecentEnough(String version) {
+    private static boolean isSupported(String version) {
         try {
-            return Integer.parseInt(version) >= MIN_JAVA_VERSION;
+            int release = Integer.parseInt(version);
+            return release == 17 || release >= 21;
         } catch (NumberFormatException e) {
             return false; // Java 8 reports its version as "1.8".
         }
