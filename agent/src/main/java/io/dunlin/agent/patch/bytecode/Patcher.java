@@ -90,6 +90,7 @@ public final class Patcher {
                 instrumentation.retransformClasses(loadedEarlier.toArray(new Class<?>[0]));
             }
         } catch (UnmodifiableClassException | UnsupportedOperationException | LinkageError | InternalError e) {
+            transformer.throwFailure();
             throw new UnsupportedJdkException("the JVM refused to change " + loadedEarlier + " (" + e + ")", e);
         }
         transformer.verify();
@@ -147,11 +148,15 @@ public final class Patcher {
             }
         }
 
-        void verify() {
+        void throwFailure() {
             UnsupportedJdkException failed = failure;
             if (failed != null) {
                 throw failed;
             }
+        }
+
+        void verify() {
+            throwFailure();
             for (String target : targets) {
                 if (!patched.contains(target)) {
                     throw new UnsupportedJdkException(
