@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class OverlayNamesTest {
-    private static final InetAddress IPV4 = InetAddress.ofLiteral("10.0.0.2");
-    private static final InetAddress IPV6 = InetAddress.ofLiteral("fd00::2");
+    private static final InetAddress IPV4 = IpAddress.parse("10.0.0.2").toInetAddress();
+    private static final InetAddress IPV6 = IpAddress.parse("fd00::2").toInetAddress();
 
     private final OverlayNames names = new OverlayNames(new ClaimsEveryName());
 
@@ -74,7 +75,7 @@ class OverlayNamesTest {
     @Test
     void anAddressWithoutANameIsItsLiteral() {
         assertThat(names.nameOf(IPV6)).isEqualTo("web");
-        assertThat(names.nameOf(InetAddress.ofLiteral("10.0.0.9"))).isEqualTo("10.0.0.9");
+        assertThat(names.nameOf(IpAddress.parse("10.0.0.9").toInetAddress())).isEqualTo("10.0.0.9");
     }
 
     private static final class ClaimsEveryName implements Overlay {

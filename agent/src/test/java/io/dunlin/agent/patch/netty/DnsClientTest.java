@@ -3,6 +3,7 @@ package io.dunlin.agent.patch.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DnsClientTest {
-    private static final InetAddress IPV4 = InetAddress.ofLiteral("10.0.0.2");
-    private static final InetAddress IPV6 = InetAddress.ofLiteral("fd00::2");
+    private static final InetAddress IPV4 = IpAddress.parse("10.0.0.2").toInetAddress();
+    private static final InetAddress IPV6 = IpAddress.parse("fd00::2").toInetAddress();
     private static final Map<String, List<InetAddress>> NAMES =
             Map.of("both", List.of(IPV4, IPV6), "old", List.of(IPV4), "idle", List.of());
 

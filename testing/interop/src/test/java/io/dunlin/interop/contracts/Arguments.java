@@ -1,5 +1,7 @@
 package io.dunlin.interop.contracts;
 
+import static io.dunlin.interop.lab.Java17.literal;
+
 import io.dunlin.interop.contracts.Subject.Source;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
@@ -38,12 +40,12 @@ final class Arguments {
     private static final String UNKNOWN_HOST = "[unknown";
 
     /** An address that no host has (RFC 5737). */
-    private static final InetAddress FOREIGN = InetAddress.ofLiteral("192.0.2.1");
+    private static final InetAddress FOREIGN = literal("192.0.2.1");
 
     /** Too large for a port or an offset, and long enough for a timeout in milliseconds. */
     private static final int LARGE = 65_536;
 
-    private static final Argument NULL = new Argument("null", _ -> Optional.empty());
+    private static final Argument NULL = new Argument("null", f -> Optional.empty());
 
     /** A named way to create an argument. An empty result stands for null. */
     record Argument(String name, Source<Optional<Object>> source) {}
@@ -101,45 +103,45 @@ final class Arguments {
             case "SocketAddress" -> socketAddresses(method.getName());
             case "InetAddress" -> addresses(method.getName(), index);
             case "String" -> hostNames(network);
-            case "NetworkInterface" -> orNull(named("loopback", _ -> Fixture.loopbackInterface()));
-            case "byte[]" -> orNull(named("bytes", _ -> new byte[4]), named("empty", _ -> new byte[0]));
+            case "NetworkInterface" -> orNull(named("loopback", f -> Fixture.loopbackInterface()));
+            case "byte[]" -> orNull(named("bytes", f -> new byte[4]), named("empty", f -> new byte[0]));
             case "ByteBuffer" ->
                 orNull(
-                        named("buffer", _ -> ByteBuffer.allocate(4)),
-                        named("direct", _ -> ByteBuffer.allocateDirect(4)),
-                        named("empty", _ -> ByteBuffer.allocate(0)),
-                        named("read-only", _ -> ByteBuffer.allocate(4).asReadOnlyBuffer()));
+                        named("buffer", f -> ByteBuffer.allocate(4)),
+                        named("direct", f -> ByteBuffer.allocateDirect(4)),
+                        named("empty", f -> ByteBuffer.allocate(0)),
+                        named("read-only", f -> ByteBuffer.allocate(4).asReadOnlyBuffer()));
             case "ByteBuffer[]" ->
                 orNull(
-                        named("buffers", _ -> new ByteBuffer[] {ByteBuffer.allocate(2), ByteBuffer.allocate(2)}),
-                        named("none", _ -> new ByteBuffer[0]),
-                        named("empty", _ -> new ByteBuffer[] {ByteBuffer.allocate(0), ByteBuffer.allocate(0)}),
-                        named("nulls", _ -> new ByteBuffer[2]),
-                        named("read-only", _ -> new ByteBuffer[] {
+                        named("buffers", f -> new ByteBuffer[] {ByteBuffer.allocate(2), ByteBuffer.allocate(2)}),
+                        named("none", f -> new ByteBuffer[0]),
+                        named("empty", f -> new ByteBuffer[] {ByteBuffer.allocate(0), ByteBuffer.allocate(0)}),
+                        named("nulls", f -> new ByteBuffer[2]),
+                        named("read-only", f -> new ByteBuffer[] {
                             ByteBuffer.allocate(2), ByteBuffer.allocate(2).asReadOnlyBuffer()
                         }));
             case "DatagramPacket" ->
                 orNull(
                         named("to peer", f -> new DatagramPacket(new byte[4], 4, f.peer())),
                         named("to port 0", f -> new DatagramPacket(new byte[4], 4, f.anyPort())),
-                        named("unaddressed", _ -> new DatagramPacket(new byte[4], 4)),
+                        named("unaddressed", f -> new DatagramPacket(new byte[4], 4)),
                         named("oversized", f -> new DatagramPacket(new byte[LARGE], LARGE, f.peer())));
-            case "OutputStream" -> orNull(named("stream", _ -> new ByteArrayOutputStream()));
+            case "OutputStream" -> orNull(named("stream", f -> new ByteArrayOutputStream()));
             case "Selector" ->
                 orNull(named("selector", Fixture::selector), named("closed", f -> {
                     var selector = f.selector();
                     selector.close();
                     return selector;
                 }));
-            case "Consumer" -> orNull(named("action", _ -> (Consumer<Object>) _ -> {}));
-            case "CompletionHandler" -> orNull(named("handler", _ -> new Handler<>()));
-            case "TimeUnit" -> orNull(named("ms", _ -> TimeUnit.MILLISECONDS));
+            case "Consumer" -> orNull(named("action", f -> (Consumer<Object>) key -> {}));
+            case "CompletionHandler" -> orNull(named("handler", f -> new Handler<>()));
+            case "TimeUnit" -> orNull(named("ms", f -> TimeUnit.MILLISECONDS));
             case "ProtocolFamily" ->
                 orNull(
-                        named("INET", _ -> StandardProtocolFamily.INET),
-                        named("UNIX", _ -> StandardProtocolFamily.UNIX),
-                        named("unknown", _ -> (ProtocolFamily) () -> "unknown"));
-            case "ThreadFactory" -> orNull(named("threads", _ -> Executors.defaultThreadFactory()));
+                        named("INET", f -> StandardProtocolFamily.INET),
+                        named("UNIX", f -> StandardProtocolFamily.UNIX),
+                        named("unknown", f -> (ProtocolFamily) () -> "unknown"));
+            case "ThreadFactory" -> orNull(named("threads", f -> Executors.defaultThreadFactory()));
             case "ExecutorService" ->
                 orNull(named("executor", f -> {
                     ExecutorService executor = Executors.newCachedThreadPool();
@@ -173,22 +175,22 @@ final class Arguments {
     private static List<Argument> socketAddresses(String method) {
         var choices = new ArrayList<Argument>();
         if (method.endsWith("Group")) {
-            choices.add(named("group", _ -> new InetSocketAddress(Fixture.GROUP, 0)));
+            choices.add(named("group", f -> new InetSocketAddress(Fixture.GROUP, 0)));
         } else if (method.equals("bind")) {
-            choices.add(named("wildcard", _ -> new InetSocketAddress(0)));
-            choices.add(named("foreign", _ -> new InetSocketAddress(FOREIGN, 0)));
+            choices.add(named("wildcard", f -> new InetSocketAddress(0)));
+            choices.add(named("foreign", f -> new InetSocketAddress(FOREIGN, 0)));
         }
         choices.addAll(orNull(
                 named("peer", Fixture::peer),
                 named("port 0", Fixture::anyPort),
-                named("unresolved", _ -> InetSocketAddress.createUnresolved(UNKNOWN_HOST, 0)),
-                named("UNIX", _ -> UnixDomainSocketAddress.of(""))));
+                named("unresolved", f -> InetSocketAddress.createUnresolved(UNKNOWN_HOST, 0)),
+                named("UNIX", f -> UnixDomainSocketAddress.of(""))));
         return choices;
     }
 
     private static List<Argument> addresses(String method, int index) {
         Argument own = named("own", f -> f.network.address());
-        Argument group = named("group", _ -> Fixture.GROUP);
+        Argument group = named("group", f -> Fixture.GROUP);
         if (index == 0 && (method.equals("connect") || method.equals("createSocket"))) {
             return orNull(own);
         }
@@ -196,23 +198,23 @@ final class Arguments {
             return orNull(group, own);
         }
         if (method.equals("setInterface")) {
-            return orNull(named("loopback", _ -> InetAddress.getLoopbackAddress()), named("foreign", _ -> FOREIGN));
+            return orNull(named("loopback", f -> InetAddress.getLoopbackAddress()), named("foreign", f -> FOREIGN));
         }
         return method.startsWith("create")
-                ? orNull(own, named("foreign", _ -> FOREIGN))
+                ? orNull(own, named("foreign", f -> FOREIGN))
                 : orNull(
                         own,
                         group,
-                        named("wildcard", _ -> InetAddress.ofLiteral("0.0.0.0")),
-                        named("IPv6", _ -> InetAddress.ofLiteral("::1")));
+                        named("wildcard", f -> literal("0.0.0.0")),
+                        named("IPv6", f -> literal("::1")));
     }
 
     /** A null or empty host name stands for loopback, so it is used only if the peer is there. */
     private static List<Argument> hostNames(Network network) {
         Argument own = named("own", f -> f.network.address().getHostAddress());
-        Argument unknown = named("unknown", _ -> UNKNOWN_HOST);
+        Argument unknown = named("unknown", f -> UNKNOWN_HOST);
         return network.address().isLoopbackAddress()
-                ? orNull(own, unknown, named("empty", _ -> ""))
+                ? orNull(own, unknown, named("empty", f -> ""))
                 : List.of(own, unknown);
     }
 
@@ -220,8 +222,8 @@ final class Arguments {
         Stream<Argument> known = Stream.of(StandardSocketOptions.class, ExtendedSocketOptions.class)
                 .flatMap(holder -> Arrays.stream(holder.getFields()))
                 .filter(field -> Modifier.isStatic(field.getModifiers()))
-                .map((Field field) -> named(field.getName(), _ -> field.get(null)));
-        return Stream.concat(known, orNull(named("unknown", _ -> new UnknownOption("unknown", Integer.class))).stream())
+                .map((Field field) -> named(field.getName(), f -> field.get(null)));
+        return Stream.concat(known, orNull(named("unknown", f -> new UnknownOption("unknown", Integer.class))).stream())
                 .toList();
     }
 
@@ -234,7 +236,7 @@ final class Arguments {
     }
 
     private static Argument constant(Object value) {
-        return named(value.toString(), _ -> value);
+        return named(value.toString(), f -> value);
     }
 
     private static List<Argument> constants(Object... values) {

@@ -1,5 +1,7 @@
 package io.dunlin.interop.contracts;
 
+import static io.dunlin.interop.lab.Java17.literal;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * blocks, and no result depends on timing.
  */
 final class Fixture implements Closeable {
-    static final InetAddress GROUP = InetAddress.ofLiteral("239.1.2.3");
+    static final InetAddress GROUP = literal("239.1.2.3");
     static final int MESSAGE_BYTES = 8;
 
     final Network network;

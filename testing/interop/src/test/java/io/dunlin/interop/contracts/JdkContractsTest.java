@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.nio.HostAccess;
@@ -67,6 +68,11 @@ class JdkContractsTest {
             "throws UnsupportedOperationException.*");
 
     private static final Pattern LIST_OF_OPTIONS = accepted("(Server)?Socket .* supportedOptions.*", ".*", ".*");
+
+    /** Later JDKs have corrected these results, and the agent gives the corrected ones on every JDK. */
+    private static final List<Pattern> CORRECTED_BY_JDK_25 = List.of(
+            accepted(".*\\[closed.*", "throws AsynchronousCloseException.*", "throws ClosedChannelException.*"),
+            accepted("SocketChannel\\.socket.* connect\\(.*", "throws .*", "throws (Socket|UnknownHost)Exception.*"));
 
     @RegisterExtension
     final Lab lab = new Lab();
@@ -157,6 +163,9 @@ class JdkContractsTest {
                 .toList();
         var unexplained = new ArrayList<>(differences);
         List.of(accepted).forEach(pattern -> unexplained.removeIf(pattern.asMatchPredicate()));
+        if (Jdk.TESTED.feature() < 25) {
+            CORRECTED_BY_JDK_25.forEach(pattern -> unexplained.removeIf(pattern.asMatchPredicate()));
+        }
         assertThat(unexplained).as("differences from the JDK").isEmpty();
         assertThat(accepted)
                 .as("accepted differences that do not occur")

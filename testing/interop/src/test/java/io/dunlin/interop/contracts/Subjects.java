@@ -90,15 +90,15 @@ final class Subjects {
                     listener.setSoTimeout(0);
                     return awaitMessage(f.own(listener.accept()));
                 })
-                .state("input shut down", "connected", (s, _) -> s.shutdownInput())
-                .state("output shut down", "connected", (s, _) -> s.shutdownOutput())
+                .state("input shut down", "connected", (s, f) -> s.shutdownInput())
+                .state("output shut down", "connected", (s, f) -> s.shutdownOutput())
                 .state(
                         "at the end of the stream",
                         "connected",
-                        (s, _) -> s.getInputStream().readAllBytes())
-                .state("closed", "connected", (s, _) -> s.close())
-                .state("closed when new", "new", (s, _) -> s.close())
-                .state("closed when bound", "bound", (s, _) -> s.close());
+                        (s, f) -> s.getInputStream().readAllBytes())
+                .state("closed", "connected", (s, f) -> s.close())
+                .state("closed when new", "new", (s, f) -> s.close())
+                .state("closed when bound", "bound", (s, f) -> s.close());
     }
 
     /** The message is one segment, so the rest has arrived when its first byte has. */
@@ -138,7 +138,7 @@ final class Subjects {
                     s.bind(f.anyPort());
                     s.setSoTimeout(SHORT_TIMEOUT_MILLIS);
                 })
-                .state("on the wildcard address", "new", (s, _) -> {
+                .state("on the wildcard address", "new", (s, f) -> {
                     s.bind(null);
                     s.setSoTimeout(SHORT_TIMEOUT_MILLIS);
                 })
@@ -146,9 +146,9 @@ final class Subjects {
                     s.bind(f.anyPort());
                     f.connectTo(s.getLocalSocketAddress());
                 })
-                .state("closed", "bound", (s, _) -> s.close())
-                .state("closed on the wildcard address", "on the wildcard address", (s, _) -> s.close())
-                .state("closed when new", "new", (s, _) -> s.close());
+                .state("closed", "bound", (s, f) -> s.close())
+                .state("closed on the wildcard address", "on the wildcard address", (s, f) -> s.close())
+                .state("closed when new", "new", (s, f) -> s.close());
     }
 
     /** Returns plain datagram sockets, which use the overlay only under the agent. */
@@ -170,14 +170,14 @@ final class Subjects {
                     s.setSoTimeout(0);
                     f.sendDatagram(s.getLocalSocketAddress());
                 })
-                .state("closed", "connected", (s, _) -> s.close())
-                .state("closed when new", "new", (s, _) -> s.close());
+                .state("closed", "connected", (s, f) -> s.close())
+                .state("closed when new", "new", (s, f) -> s.close());
     }
 
     private static Subject<SocketChannel> socketChannel() {
         return Subject.of("SocketChannel", SocketChannel.class)
                 .state("new", f -> f.own(f.network.channels().openSocketChannel()))
-                .state("new and non-blocking", "new", (c, _) -> c.configureBlocking(false))
+                .state("new and non-blocking", "new", (c, f) -> c.configureBlocking(false))
                 .state("bound", "new", (c, f) -> c.bind(f.anyPort()))
                 .state("connecting", "new and non-blocking", (c, f) -> {
                     c.connect(f.peer());
@@ -204,26 +204,26 @@ final class Subjects {
                     Fixture.sendAndEnd(client);
                     return f.await(f.accept(), OP_READ);
                 })
-                .state("non-blocking", "connected", (c, _) -> c.configureBlocking(false))
-                .state("input shut down", "connected", (c, _) -> c.shutdownInput())
-                .state("output shut down", "connected", (c, _) -> c.shutdownOutput())
-                .state("closed", "connected", (c, _) -> c.close())
-                .state("closed when non-blocking", "non-blocking", (c, _) -> c.close())
-                .state("closed when new", "new", (c, _) -> c.close());
+                .state("non-blocking", "connected", (c, f) -> c.configureBlocking(false))
+                .state("input shut down", "connected", (c, f) -> c.shutdownInput())
+                .state("output shut down", "connected", (c, f) -> c.shutdownOutput())
+                .state("closed", "connected", (c, f) -> c.close())
+                .state("closed when non-blocking", "non-blocking", (c, f) -> c.close())
+                .state("closed when new", "new", (c, f) -> c.close());
     }
 
     private static Subject<ServerSocketChannel> serverChannel() {
         return Subject.of("ServerSocketChannel", ServerSocketChannel.class)
                 .state("new", f -> f.own(f.network.channels().openServerSocketChannel()))
                 .state("non-blocking", "new", (c, f) -> c.bind(f.anyPort()).configureBlocking(false))
-                .state("on the wildcard address", "new", (c, _) -> c.bind(null).configureBlocking(false))
+                .state("on the wildcard address", "new", (c, f) -> c.bind(null).configureBlocking(false))
                 .state("with a client", "new", (c, f) -> {
                     f.connectTo(c.bind(f.anyPort()).getLocalAddress());
                     f.await(c, OP_ACCEPT);
                 })
-                .state("closed", "with a client", (c, _) -> c.close())
-                .state("closed when non-blocking", "non-blocking", (c, _) -> c.close())
-                .state("closed when new", "new", (c, _) -> c.close());
+                .state("closed", "with a client", (c, f) -> c.close())
+                .state("closed when non-blocking", "non-blocking", (c, f) -> c.close())
+                .state("closed when new", "new", (c, f) -> c.close());
     }
 
     private static Subject<DatagramChannel> datagramChannel() {
@@ -243,10 +243,10 @@ final class Subjects {
                     f.sendDatagram(c.connect(f.peer()).getLocalAddress());
                     f.await(c, OP_READ).configureBlocking(true);
                 })
-                .state("non-blocking", "connected", (c, _) -> c.configureBlocking(false))
-                .state("member", "new", (c, _) -> c.join(Fixture.GROUP, Fixture.loopbackInterface()))
-                .state("closed", "connected", (c, _) -> c.close())
-                .state("closed when new", "new", (c, _) -> c.close());
+                .state("non-blocking", "connected", (c, f) -> c.configureBlocking(false))
+                .state("member", "new", (c, f) -> c.join(Fixture.GROUP, Fixture.loopbackInterface()))
+                .state("closed", "connected", (c, f) -> c.close())
+                .state("closed when new", "new", (c, f) -> c.close());
     }
 
     private static Subject<MembershipKey> membershipKey() {
@@ -261,17 +261,17 @@ final class Subjects {
                                 .create("new", f)
                                 .join(Fixture.GROUP, Fixture.loopbackInterface(), source))
                 .state("blocking a source", "valid", (k, f) -> k.block(f.network.address()))
-                .state("dropped", "blocking a source", (k, _) -> k.drop())
-                .state("closed", "blocking a source", (k, _) -> k.channel().close());
+                .state("dropped", "blocking a source", (k, f) -> k.drop())
+                .state("closed", "blocking a source", (k, f) -> k.channel().close());
     }
 
     private static Subject<SelectionKey> selectionKey() {
         return Subject.of("SelectionKey", SelectionKey.class)
                 .state("new", f -> socketChannel().create("non-blocking", f).register(f.selector(), OP_READ))
-                .state("selected", "new", (k, _) -> k.selector().select())
-                .state("cancelled", "selected", (k, _) -> k.cancel())
-                .state("channel closed", "selected", (k, _) -> k.channel().close())
-                .state("selector closed", "selected", (k, _) -> k.selector().close());
+                .state("selected", "new", (k, f) -> k.selector().select())
+                .state("cancelled", "selected", (k, f) -> k.cancel())
+                .state("channel closed", "selected", (k, f) -> k.channel().close())
+                .state("selector closed", "selected", (k, f) -> k.selector().close());
     }
 
     private static Subject<Selector> selector() {
@@ -281,7 +281,7 @@ final class Subjects {
                 .state(
                         "with a cancelled key",
                         f -> selectionKey().create("cancelled", f).selector().wakeup())
-                .state("closed", "with a ready key", (s, _) -> s.close());
+                .state("closed", "with a ready key", (s, f) -> s.close());
     }
 
     static Subject<AsynchronousChannelGroup> group() {
@@ -297,9 +297,9 @@ final class Subjects {
                     g.provider().openAsynchronousServerSocketChannel(g).bind(f.anyPort());
                     g.shutdown();
                 })
-                .state("terminated", "new", (g, _) -> {
+                .state("terminated", "new", (g, f) -> {
                     g.shutdown();
-                    var _ = g.awaitTermination(1, TimeUnit.DAYS);
+                    var unused = g.awaitTermination(1, TimeUnit.DAYS);
                 });
     }
 
@@ -327,12 +327,12 @@ final class Subjects {
                 .state("reading", "new", (c, f) -> {
                     c.connect(f.peer()).get();
                     f.accept();
-                    var _ = c.read(ByteBuffer.allocate(1));
+                    var unused = c.read(ByteBuffer.allocate(1));
                 })
-                .state("input shut down", "connected", (c, _) -> c.shutdownInput())
-                .state("output shut down", "connected", (c, _) -> c.shutdownOutput())
-                .state("closed", "connected", (c, _) -> c.close())
-                .state("closed when new", "new", (c, _) -> c.close());
+                .state("input shut down", "connected", (c, f) -> c.shutdownInput())
+                .state("output shut down", "connected", (c, f) -> c.shutdownOutput())
+                .state("closed", "connected", (c, f) -> c.close())
+                .state("closed when new", "new", (c, f) -> c.close());
     }
 
     private static Subject<AsynchronousServerSocketChannel> asynchronousServerChannel() {
@@ -342,10 +342,10 @@ final class Subjects {
                         "with a client",
                         "new",
                         (c, f) -> f.connectTo(c.bind(f.anyPort()).getLocalAddress()))
-                .state("accepting", "new", (c, _) -> {
-                    var _ = c.bind(null).accept();
+                .state("accepting", "new", (c, f) -> {
+                    var unused = c.bind(null).accept();
                 })
-                .state("closed", "with a client", (c, _) -> c.close())
-                .state("closed when new", "new", (c, _) -> c.close());
+                .state("closed", "with a client", (c, f) -> c.close())
+                .state("closed when new", "new", (c, f) -> c.close());
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.interop.firewall;
 
+import static io.dunlin.interop.lab.Java17.startDaemon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -195,7 +196,7 @@ public final class EchoPeer {
     }
 
     private static void inBackground(Callable<?> task) {
-        Thread.ofPlatform().daemon().start(() -> {
+        startDaemon(() -> {
             try {
                 task.call();
             } catch (Exception e) {

@@ -9,35 +9,33 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The command line of a small JVM on a {@link Host}. It can be started more than once, for example after a kill.
  *
- * <p>The system property {@code agent.java.home} selects the JDK. The default is the JDK that runs the test.
+ * <p>It runs on {@link Jdk#TESTED} unless another JDK is given.
  */
 public final class Jvm {
     /** The agent's jar. Tests run in the directory of their module. */
     public static final Path AGENT_JAR =
             Path.of("../../agent/target/dunlin-agent.jar").toAbsolutePath().normalize();
 
-    /** The JDK that runs the JVMs under test. */
-    public static final Path JAVA_HOME =
-            Path.of(System.getProperty("agent.java.home", System.getProperty("java.home")));
-
     private final Lab lab;
     private final Host host;
-    private final List<Path> classPath;
+    private final Function<Jdk, List<Path>> classPath;
     private final String main;
     private final List<String> arguments;
     private final List<String> options =
             new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx192m"));
     private final Map<String, String> environment = new HashMap<>();
     private @Nullable String agentOptions;
+    private Jdk jdk = Jdk.TESTED;
     private String label;
     private boolean ordinaryUser;
 
-    Jvm(Lab lab, Host host, List<Path> classPath, String main, List<String> arguments) {
+    Jvm(Lab lab, Host host, Function<Jdk, List<Path>> classPath, String main, List<String> arguments) {
         this.lab = lab;
         this.host = host;
         this.classPath = classPath;
@@ -68,6 +66,11 @@ public final class Jvm {
         return this;
     }
 
+    public Jvm on(Jdk other) {
+        jdk = other;
+        return this;
+    }
+
     public Jvm environment(String variable, String value) {
         environment.put(variable, value);
         return this;
@@ -88,7 +91,7 @@ public final class Jvm {
     /** Starts the JVM and returns at once. */
     public Child start() {
         var command = new ArrayList<String>();
-        command.add(JAVA_HOME.resolve("bin/java").toString());
+        command.add(jdk.tool("java"));
         command.add("-Duser.home=" + host.directory());
         command.add("-Djava.io.tmpdir=" + host.directory());
         command.addAll(options);
@@ -99,12 +102,12 @@ public final class Jvm {
             command.add("-javaagent:" + readable(AGENT_JAR) + (agentOptions.isEmpty() ? "" : "=" + agentOptions));
         }
         command.add("-cp");
-        command.add(classPath.stream().map(this::readable).collect(joining(File.pathSeparator)));
+        command.add(classPath.apply(jdk).stream().map(this::readable).collect(joining(File.pathSeparator)));
         command.add(main);
         command.addAll(arguments);
         ProcessBuilder process = host.process(command, ordinaryUser);
         process.environment().putAll(environment);
-        return lab.start(label + " on " + host.name(), process);
+        return lab.start(label + " on " + host.name() + " with JDK " + jdk.feature(), process);
     }
 
     /** Runs the JVM to its end and returns its output. The test fails unless the exit status is 0. */

@@ -14,30 +14,27 @@ import java.net.http.HttpResponse;
 final class CallerProbe {
     private CallerProbe() {}
 
-    static void main() throws IOException, InterruptedException {
-        try (var client = HttpClient.newHttpClient()) {
-            var request =
-                    HttpRequest.newBuilder(URI.create("http://orders:8080/")).build();
-            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-            IO.println(
-                    "response: " + response.statusCode() + " " + response.body().strip());
-        }
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://orders:8080/")).build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        System.out.println("response: " + response.statusCode() + " " + response.body().strip());
         InetAddress self = InetAddress.getLocalHost();
         try (var socket = new Socket(InetAddress.getAllByName("orders")[0], 8080)) {
             AgentCaller peer = AgentCaller.of(socket).orElseThrow();
-            IO.println("peer: " + peer.endpoint() + " " + peer.node() + " " + peer.network() + " " + peer.services()
+            System.out.println("peer: " + peer.endpoint() + " " + peer.node() + " " + peer.network() + " " + peer.services()
                     + " " + peer.labels() + " " + peer.addresses().contains(socket.getInetAddress()) + " "
                     + peer.isEncrypted());
-            IO.println(
+            System.out.println(
                     "through the host: " + AgentCaller.of(InetAddress.getLoopbackAddress(), socket.getInetAddress()));
         }
         try (var listener = new ServerSocket(0, 1, self);
-                var _ = new Socket(self, listener.getLocalPort());
-                Socket accepted = listener.accept()) {
-            IO.println("itself: " + AgentCaller.of(accepted).orElseThrow().endpoint());
-        }
+                var client = new Socket()) {
+            client.connect(listener.getLocalSocketAddress());
+            try (Socket accepted = listener.accept()) {
+            System.out.println("itself: " + AgentCaller.of(accepted).orElseThrow().endpoint());
+        }}
         try (var unconnected = new Socket()) {
-            IO.println("unconnected: " + AgentCaller.of(unconnected));
+            System.out.println("unconnected: " + AgentCaller.of(unconnected));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.interop.lifecycle;
 
+import static io.dunlin.interop.lab.Java17.startDaemon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -23,7 +24,7 @@ public final class Feed {
 
     public static void main(String[] hosts) throws IOException {
         var server = new ServerSocket(PORT, 50, InetAddress.getLocalHost());
-        Thread.ofPlatform().daemon().start(() -> accept(server));
+        startDaemon(() -> accept(server));
         for (String host : hosts) {
             follow(host, new Socket(host, PORT));
         }
@@ -49,7 +50,7 @@ public final class Feed {
     private static void follow(String peer, Socket socket) {
         sockets.add(socket);
         System.out.println(peer + " is connected");
-        Thread.ofPlatform().daemon().start(() -> {
+        startDaemon(() -> {
             try (socket) {
                 var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {

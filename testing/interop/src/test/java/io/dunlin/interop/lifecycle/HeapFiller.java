@@ -20,7 +20,7 @@ public final class HeapFiller {
         for (long end = System.nanoTime() + FULL_NANOS; System.nanoTime() - end < 0; ) {
             try {
                 chain = new Object[] {chain, new byte[size]};
-            } catch (OutOfMemoryError _) {
+            } catch (OutOfMemoryError expected) {
                 size = size / 4;
             }
         }

@@ -1,5 +1,8 @@
 package io.dunlin.interop.lifecycle;
 
+import static io.dunlin.interop.lab.Java17.hasNativeAccess;
+import static io.dunlin.interop.lab.Java17.literal;
+import static io.dunlin.interop.lab.Java17.startDaemon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -64,12 +67,19 @@ public final class Puppet {
         return switch (verb) {
             case "listen" -> listen();
             case "resolve" -> InetAddress.getByName(host).getHostAddress();
-            case "reverse" -> InetAddress.ofLiteral(host).getCanonicalHostName();
+            case "reverse" -> literal(host).getCanonicalHostName();
             case "call" -> call(host, TIMEOUT_MILLIS);
             case "await" -> await(host, 1);
             case "await-two" -> await(host, 2);
             case "await-unknown" -> awaitUnknown(host);
             case "upload" -> upload(host, 2_000_000);
+            case "upload-and-close" -> {
+                try (var socket = new Socket(host, PORT)) {
+                    socket.getOutputStream().write(new byte[2_000_000]);
+                    socket.shutdownOutput();
+                    yield socket.getInputStream().readAllBytes().length;
+                }
+            }
             case "upload-on-exit" -> {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                     for (int i = 0; i < 100; i++) {
@@ -97,7 +107,7 @@ public final class Puppet {
     /** Greets each client with this JVM's name, and reports how much the client sends, if anything. */
     private static String listen() throws IOException {
         var server = new ServerSocket(PORT, 50, InetAddress.getLocalHost());
-        Thread.ofPlatform().daemon().start(() -> {
+        startDaemon(() -> {
             while (!server.isClosed()) {
                 try (Socket client = server.accept()) {
                     client.getOutputStream().write((InetAddress.getLocalHost().getHostName() + "\n").getBytes(UTF_8));
@@ -167,7 +177,7 @@ public final class Puppet {
         try (var server = new ServerSocket(0, 1, InetAddress.getLocalHost())) {
             var socket = new Socket(host, server.getLocalPort());
             openSockets.add(server.accept());
-            Thread.ofPlatform().daemon().start(() -> {
+            startDaemon(() -> {
                 try {
                     System.out.println("woke up with " + socket.getInputStream().read());
                 } catch (IOException e) {
@@ -182,7 +192,7 @@ public final class Puppet {
         System.setProperty("java.util.logging.manager", OwnLogManager.class.getName());
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return "logging=" + LogManager.getLogManager().getClass().getSimpleName()
-                + " native=" + Puppet.class.getModule().isNativeAccessEnabled()
+                + " native=" + hasNativeAccess(Puppet.class.getModule())
                 + " open=" + Object.class.getModule().isOpen("java.lang", Puppet.class.getModule())
                 + " slf4j=" + loader.getResource("org/slf4j/Logger.class")
                 + " threads=" + Thread.activeCount();

@@ -2,9 +2,11 @@ package io.dunlin.interop.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import java.io.IOException;
@@ -71,6 +73,7 @@ class JdkPatchesTest {
 
     @Test
     void theApplicationKeepsItsResolverProvider() {
+        assumeTrue(Jdk.TESTED.feature() >= 18, "JDK 17 has no resolver providers");
         String output = lab.loopbackHost()
                 .java(ResolverProbe.class)
                 .agent("name=web,network=backend")
@@ -117,6 +120,7 @@ class JdkPatchesTest {
 
     @Test
     void aProgramOnTheModulePathThatConsistsOfJdkCodeIsOnTheOverlay() {
+        assumeTrue(Jdk.TESTED.feature() >= 18, "JDK 17 has no such program");
         Host host = lab.loopbackHost();
         Jvm server = host.java(List.of(), "--module=jdk.httpserver", "--bind-address", "web", "--port", "8000");
 
@@ -127,19 +131,52 @@ class JdkPatchesTest {
 
     @Test
     void aJdkThatLacksAPatchedMethodIsRefusedBeforeMain() throws IOException {
+        assertRefused("java.net.NetworkInterface:isPointToPoint", "java.net.NetworkInterface.isPointToPoint()Z is missing");
+    }
+
+    @Test
+    void aJdkWhosePatchedMethodHasAnotherPurposeIsRefusedBeforeMain() throws IOException {
+        assertRefused("java.net.InetAddress:cache", "getAllByName0(", "does not use java.net.InetAddress.cache");
+    }
+
+    @Test
+    void aJdkThatBypassesAPatchedMethodIsRefusedBeforeMain() throws IOException {
+        assertRefused(
+                "java.net.Socket:createPlatformSocketImpl",
+                "java.net.Socket.<init> does not call static java.net.SocketImpl.createPlatformSocketImpl(");
+    }
+
+    @Test
+    void theOldSocketsOfJdk17AreRefused() {
+        assumeTrue(Jdk.TESTED.feature() == 17, "only JDK 17 has them");
+        for (String property : List.of("jdk.net.usePlainSocketImpl", "jdk.net.usePlainDatagramSocketImpl")) {
+            Child refused = lab.loopbackHost()
+                    .java(Peer.class)
+                    .options("-D" + property)
+                    .agent("name=web")
+                    .start();
+
+            assertThat(refused.awaitExit()).isEqualTo(2);
+            assertThat(refused.output()).contains(property + " selects sockets that would bypass the overlay");
+        }
+    }
+
+    private void assertRefused(String renamed, String... problem) throws IOException {
         Host host = lab.loopbackHost();
 
-        Child refused = host.java(Peer.class)
-                .options(OtherAgent.option(host.directory()) + "=isPointToPoint")
+        Child refused = host.java(OtherAgent.class)
+                .options(OtherAgent.option(host.directory()) + "=" + renamed)
                 .agent("name=web,network=backend")
                 .start();
 
         refused.awaitLine("does not support JDK");
         // Since JDK 26, an ordinary exit from premain takes a minute.
         assertThat(assertTimeout(Duration.ofSeconds(45), refused::awaitExit)).isOne();
-        assertThat(refused.output())
-                .containsPattern("does not support JDK \\d+")
-                .contains("java.net.NetworkInterface.isPointToPoint()Z is missing")
-                .doesNotContain("peer at", "\tat ");
+        assertThat(refused.output().lines().filter(line -> !line.startsWith("dunlin: waiting up to")))
+                .singleElement()
+                .asString()
+                .startsWith("dunlin: error: the agent does not support JDK " + Jdk.TESTED.feature())
+                .contains(problem)
+                .contains("use JDK 17, 21, 25 or 26");
     }
 }

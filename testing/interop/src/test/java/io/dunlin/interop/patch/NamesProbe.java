@@ -1,5 +1,6 @@
 package io.dunlin.interop.patch;
 
+import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.patch.Report.show;
 
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ public final class NamesProbe {
         show("host name", () -> InetAddress.getByName("printer"));
         Files.writeString(hosts, "127.0.0.8 printer\n" + unused.getHostAddress() + " impostor\n");
         show("host name, uncached", () -> InetAddress.getByName("printer"));
-        show("host reverse", () -> InetAddress.ofLiteral("127.0.0.8").getHostName());
+        show("host reverse", () -> literal("127.0.0.8").getHostName());
         show("unused address has no name", () -> unused.getHostName().equals(unused.getHostAddress()));
 
         show(
@@ -62,7 +63,7 @@ public final class NamesProbe {
 
     private static void interfaces(InetAddress own) throws Exception {
         List<NetworkInterface> all = Collections.list(NetworkInterface.getNetworkInterfaces());
-        NetworkInterface first = all.getFirst();
+        NetworkInterface first = all.get(0);
         show("first interface", () -> first);
         show("stream", () -> NetworkInterface.networkInterfaces().toList().equals(all));
         show(
@@ -71,7 +72,7 @@ public final class NamesProbe {
                         + first.equals(NetworkInterface.getByIndex(first.getIndex())) + " "
                         + first.equals(NetworkInterface.getByInetAddress(own)));
         show("addresses", () -> first.inetAddresses().toList().equals(List.of(own)));
-        show("prefix length", () -> first.getInterfaceAddresses().getFirst().getNetworkPrefixLength());
+        show("prefix length", () -> first.getInterfaceAddresses().get(0).getNetworkPrefixLength());
         show(
                 "flags",
                 () -> List.of(

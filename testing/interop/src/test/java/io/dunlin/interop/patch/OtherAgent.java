@@ -2,12 +2,10 @@ package io.dunlin.interop.patch;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassTransform;
-import java.lang.classfile.MethodModel;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
@@ -17,7 +15,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
-/** A second agent. Given the name of a method of {@code NetworkInterface}, it simulates a JDK without that method. */
+/** A second agent. Its option {@code CLASS:NAME} simulates a JDK in which a member of that class has another name. */
 public final class OtherAgent {
     private static @Nullable Instrumentation instrumentation;
 
@@ -36,26 +34,33 @@ public final class OtherAgent {
         return "-javaagent:" + jar;
     }
 
-    public static void premain(@Nullable String removedMethod, Instrumentation given) {
+    public static void main(String[] arguments) throws IOException {
+        Peer.main(arguments);
+    }
+
+    public static void premain(@Nullable String option, Instrumentation given) {
         instrumentation = given;
-        if (removedMethod == null) {
+        if (option == null) {
             return;
         }
+        String[] parts = option.split(":", 2);
+        String target = parts[0].replace('.', '/');
         given.addTransformer(new ClassFileTransformer() {
             @Override
             public byte @Nullable [] transform(
                     ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] classFile) {
-                return "java/net/NetworkInterface".equals(name) ? without(removedMethod, classFile) : null;
+                return target.equals(name) ? rename(parts[1], classFile) : null;
             }
-        });
+        }, true);
     }
 
-    private static byte[] without(String removedMethod, byte[] classFile) {
-        ClassFile files = ClassFile.of();
-        return files.transformClass(
-                files.parse(classFile),
-                ClassTransform.dropping(element -> element instanceof MethodModel method
-                        && method.methodName().equalsString(removedMethod)));
+    /** Changes the last letter of a name in the constant pool, where the length in two bytes precedes it. */
+    private static byte[] rename(String name, byte[] classFile) {
+        String constant = "\0" + (char) name.length() + name;
+        String renamed = constant.substring(0, constant.length() - 1) + "_";
+        return new String(classFile, StandardCharsets.ISO_8859_1)
+                .replace(constant, renamed)
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Retransforms a class as a monitoring agent does, then reloads its original class file as a debugger does. */

@@ -1,5 +1,6 @@
 package io.dunlin.interop.patch;
 
+import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.patch.Report.show;
 
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ public final class ResolverProbe extends InetAddressResolverProvider {
         return new InetAddressResolver() {
             @Override
             public Stream<InetAddress> lookupByName(String name, LookupPolicy policy) {
-                return Stream.of(InetAddress.ofLiteral("127.0.0.9"));
+                return Stream.of(literal("127.0.0.9"));
             }
 
             @Override

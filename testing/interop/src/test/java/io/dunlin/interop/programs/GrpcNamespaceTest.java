@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs gRPC on Netty 4.1 against gRPC on Netty 4.2. Each side is a server and a client, plain and shaded. */
+/** Runs gRPC on Netty 4.1 against gRPC on Netty 4.2. Each side is a server and a client, plain and shaded. The side with Netty 4.1 stays on the JDK of the build. */
 @Tag("slow")
 class GrpcNamespaceTest {
     private static final String MAIN = "com.example.grpc.EchoPeer";
@@ -39,6 +40,7 @@ class GrpcNamespaceTest {
         var capture = UnderlayCapture.betweenHosts(lab, first, Set.of(8011, 8012));
 
         Child older = first.java(netty41, MAIN, MARKER)
+                .on(Jdk.BUILD)
                 .agent(network.options("older", first))
                 .start();
         Child newer = second.java(netty42, MAIN, MARKER)

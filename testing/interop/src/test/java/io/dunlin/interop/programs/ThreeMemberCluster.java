@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.MavenProject;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ final class ThreeMemberCluster {
     private final Child client;
 
     /**
-     * Starts the members at the same time, each with all hosts as seeds, and then the client.
+     * Starts the members at the same time, each with all hosts as seeds, and then the client. The last member stays on
+     * the JDK of the build.
      *
      * @param product the product's name, as in the names of the classes in {@code programs/clusters}
      * @param hosts the host of each member; a host may be repeated
@@ -38,6 +40,7 @@ final class ThreeMemberCluster {
             Host host = hosts.get(NAMES.indexOf(name));
             commands.add(java(host, product + "Member", name).agent(network.options(name, host, seeds)));
         }
+        commands.getLast().on(Jdk.BUILD);
         commands.forEach(command -> members.add(command.start()));
         members.forEach(member -> member.awaitLine("member started"));
         client = java(clientHost, "Client", product.toLowerCase(Locale.ROOT), MARKER)

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
 import io.dunlin.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -39,12 +41,13 @@ class WebNamespaceTest {
                 .agent(network.options("web", first))
                 .start();
         servers.awaitLine("listening");
+        for (Jdk jdk : new LinkedHashSet<>(List.of(Jdk.BUILD, Jdk.TESTED))) {
         Child clients = clients(
                         second,
                         "web",
                         "jdk url-connection tomcat tomcat-nio2 jetty-server jetty-client reactor vertx jmx")
                 .options("-Djavax.net.ssl.trustStore=" + keyStore, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD)
-                .agent(network.options("client", second, first))
+                .on(jdk).agent(network.options("client" + jdk.feature(), second, first))
                 .start();
 
         String address = clients.awaitValue("local address ");
@@ -60,6 +63,7 @@ class WebNamespaceTest {
                         "vertx: echoed to " + address,
                         "jmx: process " + servers.pid());
         assertThat(address).startsWith("10.");
+}
         // Twelve requests and their responses have more than a megabyte each.
         capture.assertOnlyEncrypted(24_000_000);
     }
@@ -109,7 +113,7 @@ class WebNamespaceTest {
         Program.run(
                         Child.TIMEOUT,
                         List.of(
-                                Jvm.JAVA_HOME.resolve("bin/keytool").toString(),
+                                Jdk.BUILD.tool("keytool"),
                                 "-J-XX:TieredStopAtLevel=1",
                                 "-genkeypair",
                                 "-keyalg",

@@ -1,5 +1,6 @@
 package io.dunlin.interop.sockets;
 
+import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.sockets.Steps.LONG_MILLIS;
 import static io.dunlin.interop.sockets.Steps.disturbed;
 import static io.dunlin.interop.sockets.Steps.greeting;
@@ -89,7 +90,7 @@ public final class HostScenarios {
             step("refused", () -> new Socket(LOOPBACK, socket.getLocalPort()));
             step("port in use", () -> new ServerSocket(socket.getLocalPort(), 1, LOOPBACK));
         }
-        step("foreign address", () -> new ServerSocket(0, 1, InetAddress.ofLiteral("203.0.113.9")));
+        step("foreign address", () -> new ServerSocket(0, 1, literal("203.0.113.9")));
         step("unresolved", () -> {
             new Socket().connect(InetSocketAddress.createUnresolved("service.invalid", 80));
             return "connected";
@@ -119,7 +120,7 @@ public final class HostScenarios {
         }
         for (boolean isVirtual : List.of(false, true)) {
             var listener = new ServerSocket(0, 50, local);
-            step("close during accept" + on, () -> disturbed(isVirtual, listener::accept, _ -> listener.close()));
+            step("close during accept" + on, () -> disturbed(isVirtual, listener::accept, blocked -> listener.close()));
         }
         step("the port is free after close" + on, () -> rebindRepeatedly(local));
         step("a pending connection is reset" + on, () -> {
@@ -149,12 +150,12 @@ public final class HostScenarios {
         try {
             for (int timeout : List.of(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 200)) {
                 clients.add(new Socket());
-                clients.getLast().connect(new InetSocketAddress(LOOPBACK, listener.getLocalPort()), timeout);
+                clients.get(clients.size() - 1).connect(new InetSocketAddress(LOOPBACK, listener.getLocalPort()), timeout);
             }
             return "unlimited";
         } catch (SocketTimeoutException e) {
             return clients.size() - 1 + " " + e.getMessage() + ", closed "
-                    + clients.getLast().isClosed();
+                    + clients.get(clients.size() - 1).isClosed();
         } finally {
             for (Socket client : clients) {
                 client.close();
@@ -172,7 +173,8 @@ public final class HostScenarios {
     }
 
     private static boolean isFree(InetAddress local, int port) throws IOException {
-        try (var _ = new ServerSocket(port, 1, local)) {
+        try {
+            new ServerSocket(port, 1, local).close();
             return true;
         } catch (BindException e) {
             return false;
@@ -273,7 +275,7 @@ public final class HostScenarios {
             step("multicast options" + on, () -> describe(multicast.supportedOptions(), multicast::getOption));
             step(
                     "close during receive" + on,
-                    () -> disturbed(false, () -> receive(multicast, packet), _ -> multicast.close()));
+                    () -> disturbed(false, () -> receive(multicast, packet), blocked -> multicast.close()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.interop.sockets;
 
+import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.sockets.Steps.step;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,8 +23,8 @@ import java.util.Objects;
 /** Under the agent, answers multicasts and broadcasts ({@code responder}), or sends them ({@code seeker HOST_INTERFACE}). */
 @SuppressWarnings("deprecation")
 final class MulticastPeer {
-    private static final InetAddress GROUP = InetAddress.ofLiteral("239.1.2.3");
-    private static final InetAddress IPV6_GROUP = InetAddress.ofLiteral("ff02::1:206");
+    private static final InetAddress GROUP = literal("239.1.2.3");
+    private static final InetAddress IPV6_GROUP = literal("ff02::1:206");
     private static final int SOCKET_PORT = 7100;
     private static final int CHANNEL_PORT = 7101;
     private static final int RESEND_MILLIS = 100;
@@ -46,8 +47,8 @@ final class MulticastPeer {
         DatagramChannel channel =
                 DatagramChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress(GROUP, CHANNEL_PORT));
         channel.join(GROUP, overlay);
-        Thread.ofPlatform().start(() -> answer(socket, "socket"));
-        Thread.ofPlatform().start(() -> answer(channel.socket(), "channel"));
+        new Thread(() -> answer(socket, "socket")).start();
+        new Thread(() -> answer(channel.socket(), "channel")).start();
         System.out.println("responding");
     }
 
@@ -80,7 +81,7 @@ final class MulticastPeer {
         step("subnet broadcast", () -> ask(new DatagramSocket(), broadcast, SOCKET_PORT));
         step(
                 "limited broadcast",
-                () -> ask(new DatagramSocket(), InetAddress.ofLiteral("255.255.255.255"), SOCKET_PORT));
+                () -> ask(new DatagramSocket(), literal("255.255.255.255"), SOCKET_PORT));
 
         var socket = new MulticastSocket();
         socket.setInterface(InetAddress.getLocalHost());

@@ -104,7 +104,7 @@ public final class OverlayScenarios {
                 "selector for other names",
                 () -> ProxySelector.getDefault()
                         .select(URI.create("http://service.invalid/"))
-                        .getFirst()
+                        .get(0)
                         .type());
         step("name left to the proxy", () -> connect(new Socket(), InetSocketAddress.createUnresolved("server", ECHO)));
         step("overlay address under a name of the host", () -> {
@@ -125,13 +125,10 @@ public final class OverlayScenarios {
         String url = "http://server:" + HTTP + "/";
         step("the program sees its selector", () -> installed.equals(ProxySelector.getDefault()));
         step("HttpURLConnection with that selector", () -> HostScenarios.get(url));
-        step("HttpClient with that selector", () -> {
-            try (HttpClient client = HttpClient.newHttpClient()) {
-                return client.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
-                        .body()
-                        .strip();
-            }
-        });
+        step("HttpClient with that selector", () -> HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+                .body()
+                .strip());
         ProxySelector.setDefault(original);
     }
 
@@ -235,7 +232,8 @@ public final class OverlayScenarios {
             for (int i = 0; i < clients.length; i++) {
                 clients[i] = new Socket((round >> i) % 2 == 0 ? own : LOOPBACK, listener.getLocalPort());
             }
-            for (Socket client : List.of(clients).reversed()) {
+            for (int i = clients.length - 1; i >= 0; i--) {
+Socket client = clients[i];
                 Steps.writeLine(client, "hello");
                 answered += greeting(client).equals("hello") ? 1 : 0;
             }

@@ -30,7 +30,7 @@ public final class OverlayServer {
 
     public static void main(String[] arguments) throws IOException {
         Servers.serve(new ServerSocket(ECHO), OverlayServer::tellAddress);
-        Servers.serve(new DatagramSocket(ECHO), "overlay", _ -> {});
+        Servers.serve(new DatagramSocket(ECHO), "overlay", packet -> {});
         Servers.serve(new ServerSocket(SOCKS), Servers::socks);
         Servers.serve(new ServerSocket(HTTP), Servers::http);
         Servers.serve(SSLServerSocketFactory.getDefault().createServerSocket(TLS), OverlayServer::tellAddress);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jvm;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.testkit.Program;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class OverlaySocketsNamespaceTest {
     private static final String PASSWORD = "changeit";
+    private static final String INTERRUPTED = "SocketException: Closed by interrupt, interrupted true";
 
     @RegisterExtension
     final Lab lab = new Lab();
@@ -65,6 +66,7 @@ class OverlaySocketsNamespaceTest {
         assertThat(Steps.in(client.awaitSuccess()))
                 .containsExactlyElementsOf(EXPECTED.replace("SERVER", serverAddress)
                         .replace("CLIENT", clientAddress)
+                        .replace("INTERRUPTED", Jdk.TESTED.feature() < 21 ? Steps.NO_VIRTUAL_THREADS : INTERRUPTED)
                         .lines()
                         .toList());
         decoy.closeInput();
@@ -78,7 +80,7 @@ class OverlaySocketsNamespaceTest {
         Program.run(
                         Child.TIMEOUT,
                         List.of(
-                                Jvm.JAVA_HOME.resolve("bin/keytool").toString(),
+                                Jdk.BUILD.tool("keytool"),
                                 "-J-XX:TieredStopAtLevel=1",
                                 "-genkeypair",
                                 "-keyalg",
@@ -130,7 +132,7 @@ class OverlaySocketsNamespaceTest {
             close frees the overlay's port: true
             port 0 avoids the overlay's ports: true
             accept timeout: SocketTimeoutException: Accept timed out
-            interrupted virtual accept: SocketException: Closed by interrupt, interrupted true
+            interrupted virtual accept: INTERRUPTED
             datagram to the overlay: overlay from SERVER
             datagram to the host: host from 127.0.0.1
             datagram of a MulticastSocket: overlay from SERVER

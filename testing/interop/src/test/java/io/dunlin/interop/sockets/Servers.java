@@ -1,5 +1,7 @@
 package io.dunlin.interop.sockets;
 
+import static io.dunlin.interop.lab.Java17.startDaemon;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -23,7 +25,7 @@ final class Servers {
     }
 
     private static void repeat(Turn turn) {
-        Thread.ofPlatform().daemon().start(() -> {
+        startDaemon(() -> {
             try {
                 while (true) {
                     turn.run();

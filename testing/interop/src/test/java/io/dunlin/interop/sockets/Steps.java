@@ -1,5 +1,7 @@
 package io.dunlin.interop.sockets;
 
+import static io.dunlin.interop.lab.Java17.startDaemon;
+import static io.dunlin.interop.lab.Java17.startVirtual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Steps {
     /** The timeout for events that must happen. It only keeps a failing test from hanging. */
     static final int LONG_MILLIS = 60_000;
+
+    static final String NO_VIRTUAL_THREADS = "no virtual threads";
 
     private static final String PREFIX = "> ";
     private static final long POLL_NANOS = 100_000;
@@ -47,23 +51,29 @@ final class Steps {
         void apply(Thread blocked) throws Exception;
     }
 
-    /** Starts a blocking call on a new thread, disturbs it, and returns its outcome and the interrupt status. */
+    /**
+     * Starts a blocking call on a new thread, disturbs it, and returns its outcome and the interrupt status. Does nothing if
+     * the thread must be virtual and the JDK has no such threads.
+     */
     static String disturbed(boolean isVirtual, Callable<?> call, Disturbance disturbance) throws Exception {
+        if (isVirtual && Runtime.version().feature() < 21) {
+            return NO_VIRTUAL_THREADS;
+        }
         var task = new FutureTask<>(() -> outcome(call) + ", interrupted " + Thread.interrupted());
-        Thread thread = (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform().daemon()).start(task);
-        while (thread.isAlive() && !isBlocked(thread)) {
+        Thread thread = isVirtual ? startVirtual(task) : startDaemon(task);
+        while (thread.isAlive() && !isBlocked(thread, isVirtual)) {
             LockSupport.parkNanos(POLL_NANOS);
         }
         disturbance.apply(thread);
         return task.get();
     }
 
-    private static boolean isBlocked(Thread thread) {
+    private static boolean isBlocked(Thread thread, boolean isVirtual) {
         StackTraceElement[] stack = thread.getStackTrace();
         return stack.length > 0
                 && List.of("park", "parkNanos", "poll", "accept", "read0", "receive0", "select", "wait")
                         .contains(stack[0].getMethodName())
-                && (stack[0].isNativeMethod() || thread.isVirtual());
+                && (stack[0].isNativeMethod() || isVirtual);
     }
 
     /** Runs the garbage collector until the condition holds. */

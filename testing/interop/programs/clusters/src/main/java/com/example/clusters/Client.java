@@ -1,5 +1,8 @@
 package com.example.clusters;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,8 @@ public final class Client {
         try {
             List<String> members = List.of(arguments).subList(2, arguments.length);
             var client = new Client(connect(arguments[0], members), arguments[1]);
-            for (String line = IO.readln(); line != null; line = IO.readln()) {
+            var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
                 String[] words = line.split(" ");
                 System.out.println(words[0] + ": " + client.execute(words));
             }

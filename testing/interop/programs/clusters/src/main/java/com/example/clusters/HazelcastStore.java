@@ -43,7 +43,7 @@ final class HazelcastStore implements Store {
     /** Returns the oldest member, which assigns the partitions. */
     @Override
     public String leader() {
-        return hosts().getFirst();
+        return hosts().get(0);
     }
 
     @Override

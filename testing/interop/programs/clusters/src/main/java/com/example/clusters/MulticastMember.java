@@ -1,5 +1,8 @@
 package com.example.clusters;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +28,8 @@ public final class MulticastMember {
             String name = arguments[1];
             Group group = join(arguments[0], name, MulticastMember::print);
             System.out.println("member started at " + group.address());
-            for (String line = IO.readln(); line != null; line = IO.readln()) {
+            var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
                 String[] words = line.split(" ");
                 System.out.println(words[0] + ": " + execute(group, name, words[0], Integer.parseInt(words[1])));
             }

@@ -27,7 +27,7 @@ final class ZooKeeperStore implements Store {
     }
 
     private static ZooKeeper connect(List<String> servers) throws IOException {
-        return new ZooKeeper(String.join(",", servers), TIMEOUT_MILLIS, _ -> {});
+        return new ZooKeeper(String.join(",", servers), TIMEOUT_MILLIS, event -> {});
     }
 
     @Override

@@ -13,10 +13,13 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.Version;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -53,7 +56,8 @@ public final class EchoPeer {
                 + Version.identify().get("netty-transport-native-epoll").artifactVersion());
 
         String body = arguments[0].repeat(REPETITIONS);
-        for (String host = IO.readln(); host != null; host = IO.readln()) {
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String host = input.readLine(); host != null; host = input.readLine()) {
             System.out.println("plain: " + call(NettyChannelBuilder.forAddress(host, PLAIN_PORT), body));
             System.out.println("shaded: "
                     + call(io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder.forAddress(host, SHADED_PORT), body));

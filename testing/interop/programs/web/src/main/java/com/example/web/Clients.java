@@ -67,14 +67,13 @@ public final class Clients {
         var request = HttpRequest.newBuilder(uri(scheme, port))
                 .POST(BodyPublishers.ofString(body))
                 .build();
-        try (var client = HttpClient.newHttpClient()) {
-            // The second request reuses the connection.
-            client.send(request, BodyHandlers.discarding());
-            var response = client.send(request, BodyHandlers.ofString());
-            return describe(
-                            response.body(),
-                            response.headers().firstValue("Peer").orElseThrow()) + " over " + response.version();
-        }
+        var client = HttpClient.newHttpClient();
+        // The second request reuses the connection.
+        client.send(request, BodyHandlers.discarding());
+        var response = client.send(request, BodyHandlers.ofString());
+        return describe(
+                        response.body(),
+                        response.headers().firstValue("Peer").orElseThrow()) + " over " + response.version();
     }
 
     private String urlConnection() throws Exception {
