@@ -16,7 +16,7 @@ def find_jdk():
     return run("bash", "-euc", script, "agent", str(HOME)).strip()
 
 
-def build(jdk, programs):
+def build(jdk, programs, javac_flags):
     """Compiles the programs, and returns their class path."""
     jars, classes = programs / "target/class-path.txt", programs / "target/classes"
     if not jars.exists() or jars.stat().st_mtime < (programs / "pom.xml").stat().st_mtime:
@@ -24,18 +24,18 @@ def build(jdk, programs):
             "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath", timeout=600)
         jars.touch()
     class_path = f"{classes}:{jars.read_text().strip()}"
-    run(f"{jdk}/bin/javac", "-d", str(classes), "-cp", class_path, *map(str, programs.glob("src/**/*.java")))
+    run(f"{jdk}/bin/javac", *javac_flags, "-d", str(classes), "-cp", class_path, *map(str, programs.glob("src/**/*.java")))
     return class_path
 
 
 class Jvms(Hosts):
     """Hosts that run the programs of one Maven project."""
 
-    def __init__(self, directory, prefix, names, programs, jar):
+    def __init__(self, directory, prefix, names, programs, jar, javac_flags=()):
         super().__init__(directory, prefix, names)
         self.jar = jar
         self.jdk = find_jdk()
-        self.class_path = build(self.jdk, programs)
+        self.class_path = build(self.jdk, programs, javac_flags)
         self.jvms = {}
         self.keys = self.directory / "cluster.keys"
         self.keys.touch(0o600)
@@ -46,9 +46,9 @@ class Jvms(Hosts):
         return [f"-javaagent:{self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
                 f"address=192.168.39.{number}" + (f",join={join}" if join else "")]
 
-    def jvm(self, name, host, flags, program, *arguments):
+    def jvm(self, name, host, flags, program, *arguments, jdk=None):
         """Starts a JVM, and waits until its program is ready."""
-        command = ["ip", "netns", "exec", self.ns(host), f"{self.jdk}/bin/java", *flags, "-cp", self.class_path,
+        command = ["ip", "netns", "exec", self.ns(host), f"{jdk or self.jdk}/bin/java", *flags, "-cp", self.class_path,
                    program, *arguments]
         with open(self.directory / f"{name}.log", "w") as log:
             process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True,

@@ -54,7 +54,7 @@ public final class Servers {
             accepted.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
             while (true) {
                 if (accepted.write(data.clear()) < data.capacity()) {
-                    selector.select(_ -> {});
+                    selector.select(key -> {});
                 }
             }
         } catch (IOException e) {

@@ -16,7 +16,7 @@ final class ShortConnections {
     /** Starts a thread that serves a port of the wildcard address. */
     static void serve(int port) throws IOException {
         var listener = new ServerSocket(port);
-        Thread.ofPlatform().daemon().start(() -> {
+        var acceptor = new Thread(() -> {
             var message = new byte[MESSAGE_BYTES];
             while (true) {
                 try (Socket socket = listener.accept()) {
@@ -27,6 +27,8 @@ final class ShortConnections {
                 }
             }
         });
+        acceptor.setDaemon(true);
+        acceptor.start();
     }
 
     /** Returns the number of connections per second. */
