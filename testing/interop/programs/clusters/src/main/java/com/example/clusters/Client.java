@@ -86,7 +86,7 @@ public final class Client {
             } catch (Exception e) {
                 System.out.println("the cluster is not ready (" + e + ")");
             }
-            Thread.sleep(POLL_INTERVAL);
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
@@ -102,7 +102,7 @@ public final class Client {
     private void writeUntilStopped() {
         for (int number = 0; !stopped; number++) {
             try {
-                Thread.sleep(WRITE_INTERVAL);
+                Thread.sleep(WRITE_INTERVAL.toMillis());
                 store.write(number, value(number));
                 acknowledged.add(number);
                 progress.release();

@@ -66,7 +66,7 @@ public final class MulticastMember {
             if (members.size() == count) {
                 return members.stream().sorted().toList();
             }
-            Thread.sleep(POLL_INTERVAL);
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
