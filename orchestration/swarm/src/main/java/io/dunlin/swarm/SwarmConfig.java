@@ -39,7 +39,7 @@ public final class SwarmConfig {
     private final boolean publishesPorts;
     private final boolean isLiveRestore;
 
-    /** The tuning options of the overlay node, such as the drain timeout and the buffer limit. */
+    /** The options of the overlay node, such as the drain timeout and the buffer limit. */
     private final NodeOptions tuning;
 
     private SwarmConfig(
@@ -186,25 +186,30 @@ public final class SwarmConfig {
      * remaining data. See {@link NodeOptions#drainTimeout(Duration)}.
      */
     public SwarmConfig drainTimeout(Duration timeout) {
-        return tuned(tuning.drainTimeout(timeout));
+        return options(tuning.drainTimeout(timeout));
     }
 
     /** Limits the total heap memory that the node uses for TCP buffers. See {@link NodeOptions#bufferLimit}. */
     public SwarmConfig bufferLimit(long bytes) {
-        return tuned(tuning.bufferLimit(bytes));
+        return options(tuning.bufferLimit(bytes));
     }
 
     /** Sets the TLS port on which the node accepts links, and its proxy. See {@link NodeOptions#links(LinkOptions)}. */
     public SwarmConfig links(LinkOptions links) {
-        return tuned(tuning.links(links));
+        return options(tuning.links(links));
     }
 
     /** Limits the traffic that the node relays for other members. See {@link NodeOptions#relay(RelayOptions)}. */
     public SwarmConfig relay(RelayOptions limits) {
-        return tuned(tuning.relay(limits));
+        return options(tuning.relay(limits));
     }
 
-    private SwarmConfig tuned(NodeOptions other) {
+    /**
+     * Sets all options of the overlay node, such as its gateway rules and its port policy. They replace those that were set
+     * before, except for the {@linkplain #advertise advertised address}. A manager always has fixed ports.
+     */
+    public SwarmConfig options(NodeOptions other) {
+        var _ = other.reachedAt(node); // validate early rather than when the node starts
         return new SwarmConfig(node, directory, advertise, listen, news, runners, other, publishesPorts, isLiveRestore);
     }
 
@@ -246,7 +251,7 @@ public final class SwarmConfig {
 
     /** Returns the address at which other nodes reach this host. */
     String advertisedAddress() {
-        return advertise == null ? Objects.requireNonNull(node.dataPath()).toString() : advertise;
+        return advertise == null ? Objects.requireNonNull(tuning.reachedAt(node)).toString() : advertise;
     }
 
     NodeOptions options() {
