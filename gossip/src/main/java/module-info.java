@@ -12,17 +12,20 @@ module io.dunlin.gossip {
     exports io.dunlin.gossip.links to
             io.dunlin.daemon,
             io.dunlin.node,
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.gossip.log to
             io.dunlin.daemon,
             io.dunlin.docker,
             io.dunlin.engine,
             io.dunlin.node,
+            io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
     exports io.dunlin.gossip.routing to
             io.dunlin.daemon,
             io.dunlin.node,
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.gossip.transport;
     exports io.dunlin.gossip.wire;

@@ -20,21 +20,26 @@ module io.dunlin.node {
             io.dunlin.engine;
     exports io.dunlin.node.managers to
             io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
             io.dunlin.swarm;
     exports io.dunlin.node.reconcile to
             io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
     exports io.dunlin.node.upkeep to
             io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.background to
             io.dunlin.daemon,
             io.dunlin.docker,
+            io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
     exports io.dunlin.node.records to
-            io.dunlin.daemon;
+            io.dunlin.daemon,
+            io.dunlin.overlay;
 }

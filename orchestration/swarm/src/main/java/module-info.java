@@ -9,6 +9,7 @@ module io.dunlin.swarm {
     exports io.dunlin.swarm;
     exports io.dunlin.swarm.assembly to
             io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.runners;
     exports io.dunlin.swarm.overlay to
             io.dunlin.daemon,

@@ -7,8 +7,6 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.TemporaryNode;
-import io.dunlin.daemon.lifecycle.PeerConfirmation;
-import io.dunlin.daemon.lifecycle.Readiness;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.overlay.input.BadInput;
@@ -76,20 +74,14 @@ final class ForwardingOptions {
         }
         // Log only errors, because the command prints its own progress messages.
         ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT);
-        var readiness = (TemporaryNode.Readiness) node -> {
-            if (!PeerConfirmation.of(node).await(PeerConfirmation.JOIN_TIMEOUT)) {
-                notes.accept("node " + node.name() + " continues without a confirmation from all peers");
-            }
-            new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);
-        };
         String name = HostName.temporary();
         Optional<TemporaryNode.SwarmAccess> swarm = join.swarm(name, notes);
         Callable<TemporaryNode> start;
         if (swarm.isPresent()) {
-            start = () -> TemporaryNode.join(swarm.get(), network.value(), readiness, notes);
+            start = () -> TemporaryNode.join(swarm.get(), network.value(), notes);
         } else {
             GossipConfig gossip = join.config(name, notes);
-            start = () -> TemporaryNode.join(gossip, LinkOptions.DEFAULT, network.value(), readiness, notes);
+            start = () -> TemporaryNode.join(gossip, LinkOptions.DEFAULT, network.value(), notes);
         }
         TemporaryNode node = new CloseOnExit<>(start).start();
         notes.accept(node.joinMessage());

@@ -1,7 +1,6 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.forward.TemporaryNode;
-import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -9,6 +8,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.input.JoinTokenText;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.overlay.seeds.SeedProbe;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

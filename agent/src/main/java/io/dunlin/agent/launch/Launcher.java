@@ -1,7 +1,6 @@
 package io.dunlin.agent.launch;
 
 import io.dunlin.agent.log.Console;
-import io.dunlin.agent.log.Progress;
 import io.dunlin.agent.node.AgentNode;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.agent.options.IgnoredSettings;
@@ -13,6 +12,7 @@ import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.settings.Progress;
 import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
@@ -92,7 +92,7 @@ public final class Launcher {
         var jvm = new JvmAccess(instrumentation);
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
-        var progress = new Progress(options.timeout(), System::nanoTime, Console::notice);
+        var progress = new Progress(Optional.of(options.timeout()), options.wording(), System::nanoTime, Console::notice);
         var node = new AgentNode(options, progress, jvm::loadModule);
         Future<JvmPatches> patches =
                 submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));

@@ -21,6 +21,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ import java.util.function.Predicate;
 record AgentControl(
         OverlayNode node,
         FileReload reload,
-        Cluster cluster,
+        Optional<SwarmMembership> membership,
         Optional<SwarmControl> swarm,
         String network,
         EndpointSpec endpoint,
@@ -100,7 +101,7 @@ record AgentControl(
         routes.add(Route.of(ListEndpoints.class, this::listEndpoints));
         if (swarm.isPresent()) {
             routes.add(Route.of(
-                    GetSwarm.class, _ -> SwarmReply.of(cluster.membership().orElseThrow(), null)));
+                    GetSwarm.class, _ -> SwarmReply.of(membership.orElseThrow().status(), null)));
         }
         return routes;
     }

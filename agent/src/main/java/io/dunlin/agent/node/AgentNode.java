@@ -1,10 +1,9 @@
 package io.dunlin.agent.node;
 
-import io.dunlin.agent.endpoint.Attachment;
+import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.endpoint.EndpointOverlay;
 import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.log.Console;
-import io.dunlin.agent.log.Progress;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.daemon.api.ControlSocket;
@@ -12,33 +11,35 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.swarm.SwarmControl;
-import io.dunlin.ipam.AddressPlan;
-import io.dunlin.ipam.Refusal;
-import io.dunlin.ipam.Subnet;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.node.AccessPolicy;
-import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.NodeConfig;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Reachability;
+import io.dunlin.node.peers.OpenGossip;
 import io.dunlin.node.reconcile.DesiredNetwork;
-import io.dunlin.node.reconcile.Origin;
-import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
-import io.dunlin.overlay.input.OneLine;
-import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.overlay.input.JoinTokenText;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.join.Resources;
+import io.dunlin.overlay.seeds.HostRoutes;
+import io.dunlin.overlay.settings.ConfiguredNode;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NodeSetup;
+import io.dunlin.overlay.settings.NodeTuning;
+import io.dunlin.overlay.settings.Progress;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,29 +50,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node inside the application's JVM. {@link #start} takes these steps, and tells {@link Progress} what each of them
- * is waiting for:
- *
- * <ol>
- *   <li>It finds the {@link Cluster}, and with it the underlay address.
- *   <li>It starts the node, and waits for the state of the cluster.
- *   <li>It opens the network, or creates it.
- *   <li>It sets the access rules of the JVM's service, and makes the JVM's {@link Attachment} to the network.
- *   <li>It opens the control socket.
- *   <li>It waits until the peers know the endpoint and the keys are agreed, so that the first connection works.
- * </ol>
- *
- * <p>Unlike the daemon, it never replaces the node or the endpoint, because the application's sockets live in them.
+ * The node inside the application's JVM. It is the library's {@link Member}, with what only the agent has: the networks of
+ * a configuration file, a firewall for the JVM's sockets on the host, and a control socket.
  */
 public final class AgentNode {
     private final AgentOptions options;
     private final Progress progress;
     private final Predicate<String> modules;
+
+    /** Guards against an exit before the member exists. */
     private final Resources resources = new Resources();
 
-    private volatile @Nullable Attachment attachment;
-    private volatile @Nullable OverlayNetwork attachedNetwork;
+    private volatile @Nullable Member member;
+    private volatile Member.@Nullable Attached attached;
     private volatile String summary = "";
+
+    /** The node's desired state. Confined to the starting thread. */
+    private @Nullable FileReload networks;
 
     /**
      * Prepares a node.
@@ -82,19 +77,6 @@ public final class AgentNode {
         this.options = options;
         this.progress = progress;
         this.modules = modules;
-    }
-
-    /** Returns the configuration of a node that has no file. One worker is enough for one endpoint. */
-    static NodePlan plan(NodeConfig node) {
-        return new NodePlan(
-                "",
-                Map.of(),
-                node.workers(1),
-                NodeOptions.DEFAULT,
-                Optional.empty(),
-                SecurityAssociations.NONE,
-                List.of(),
-                List.of());
     }
 
     /**
@@ -109,93 +91,69 @@ public final class AgentNode {
                 || options.tokenFile().isPresent()) {
             var _ = modules.test("java.logging"); // The YAML parser and the certificate library refer to it.
         }
+        Console.demote("no seed has responded yet");
+        Console.demote(" has no key: ");
         Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options));
-        EndpointSpec wanted = file.map(ConfigFile::endpoint).orElseGet(() -> EndpointSpec.named(name()));
-        Cluster cluster = cluster(
-                file.map(ConfigFile::plan),
-                file.map(each -> each.plan().node().name()).orElse(wanted.name()));
-        NodePlan plan = cluster.find();
-        checkAllocatable(options.subnets(), plan);
-        Optional<String> requested = file.flatMap(ConfigFile::network).or(options::network);
-        Optional<String> service = options.service().or(() -> Optional.ofNullable(wanted.service()));
-        EndpointOptions endpointOptions = endpointOptions(file);
-        requested.ifPresent(network -> cluster.checkScope(network, service, endpointOptions.labels()));
+        if (file.isPresent()) {
+            resources.add(file.get().plan().associations()::wipe);
+        }
+        EndpointSettings wanted = endpoint(file);
+        var started = new Member(settings(file, wanted.spec().name()), wanted, progress);
+        resources.add(started);
+        member = started;
 
-        OverlayNode node = start(cluster, plan);
-        String networkName = cluster.awaitNetwork(node, requested);
-        FileReload networks = openNetworks(node, plan, networkName);
-        OverlayNetwork network = networks.networks().network(networkName).orElseThrow();
-        attachedNetwork = network;
-        checkNetwork(node, network, plan);
-        if (wanted.addresses().isEmpty() && isOwner(node, networkName)) {
-            checkAllocatable(network.spec().subnets(), plan);
-        }
-        Optional<SwarmControl> swarm = cluster.follow(node, networks.networks());
-
-        boolean keepsAddress = options.name().isPresent()
-                || file.isPresent()
-                || options.state().isPresent();
-        var attached = new Attachment(node, network, endpointOptions, swarm.isPresent(), keepsAddress, progress);
-        resources.add(attached);
-        setPolicy(network);
-        Endpoint endpoint = attached.attach(service.map(wanted::service).orElse(wanted));
-        attachment = attached;
-        var firewall = new EndpointFirewall(node, network, endpoint, options.host(), Console::warn);
-        resources.add(firewall);
-        var overlay = new EndpointOverlay(network, endpoint, firewall);
-        resources.add(overlay);
-
-        Optional<ControlSocket> control = new AgentControl(
-                        node,
-                        networks,
-                        cluster,
-                        swarm,
-                        networkName,
-                        service.map(endpoint.spec()::service).orElse(endpoint.spec()),
-                        endpointOptions.labels(),
-                        modules)
-                .open(plan);
-        if (control.isPresent()) {
-            resources.add(control.get());
-            openMonitoringPorts(plan, control.get());
-        }
-        var peers = new PeerSync(node, progress);
-        peers.awaitPeers();
-        if (network.spec().isEncrypted()) {
-            peers.awaitKeys();
-        }
-        Optional<String> conflict = attached.conflictOf(endpoint);
-        if (conflict.isPresent()) {
-            throw new IOException(conflict.get() + ": start this JVM again, with join=HOST of a running member");
-        }
-        summary = endpoint.spec().name() + " is "
-                + endpoint.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "))
-                + " on " + (network.spec().isEncrypted() ? "encrypted " : "") + "network " + networkName
-                + (options.host().isPrivate() ? ", private" : "") + "; "
-                + cluster.describe(node);
+        Member.Attached parts = started.attach((node, setup, own, loop) -> {
+            warnIfOpen(node);
+            return open(node, plan(file, setup, own), own.name(), loop);
+        });
+        attached = parts;
+        warnOfHiddenRoutes(parts.network().spec());
+        var firewall =
+                new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
+        started.own(firewall::close);
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall);
+        started.own(overlay::close);
+        openControl(started, parts, wanted);
+        started.awaitPeers(parts);
+        summary = summarize(parts);
         return overlay;
     }
 
-    /** Returns the options of the JVM's endpoint. The labels of the agent's options replace those of the file by key. */
-    private EndpointOptions endpointOptions(Optional<ConfigFile> file) {
+    private JoinSettings settings(Optional<ConfigFile> file, String endpointName) {
+        Optional<NodePlan> plan = file.map(ConfigFile::plan);
+        return new JoinSettings(
+                plan.map(each -> each.node().name()).orElse(endpointName),
+                options.join(),
+                options.address(),
+                options.keyFile().map(path -> () -> KeyFile.read(path, DefaultListener.PLAIN)),
+                options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
+                options.state(),
+                options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
+                NodeTuning.NONE,
+                plan.map(each -> new ConfiguredNode(
+                        options.config().orElseThrow(),
+                        each.location(),
+                        new NodeSetup(each.node(), each.options()),
+                        options.host().isPrivate(),
+                        !each.associations().equals(SecurityAssociations.NONE))),
+                false,
+                options.wording(),
+                DefaultListener.PLAIN);
+    }
+
+    /** Returns the JVM's endpoint. The labels of the agent's options replace those of the file by key. */
+    private EndpointSettings endpoint(Optional<ConfigFile> file) {
+        EndpointSpec spec = file.map(ConfigFile::endpoint).orElseGet(() -> EndpointSpec.named(name()));
         var labels = new HashMap<>(file.map(ConfigFile::labels).orElse(Map.of()));
         labels.putAll(options.access().labels());
         try {
-            return EndpointOptions.DEFAULT.labels(labels);
+            return new EndpointSettings(
+                    options.service().map(spec::service).orElse(spec),
+                    EndpointOptions.DEFAULT.labels(labels).labels(),
+                    options.access().policy(),
+                    options.name().isPresent() || file.isPresent() || options.state().isPresent());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
-        }
-    }
-
-    /** Sets the rules of the JVM's service. Without the option, the rules that others have set stay in force. */
-    private void setPolicy(OverlayNetwork network) throws IOException {
-        AccessPolicy policy = options.access().policy();
-        if (!policy.isOpen()) {
-            try {
-                network.policies().set(options.service().orElseThrow(), policy);
-            } catch (IllegalStateException e) {
-                throw new IOException(e.getMessage(), e);
-            }
         }
     }
 
@@ -207,74 +165,55 @@ public final class AgentNode {
                         : HostName.withSuffix("-" + ProcessHandle.current().pid()));
     }
 
-    private Cluster cluster(Optional<NodePlan> file, String name) throws IOException {
-        if (options.state().isPresent()) {
-            Path state = options.state().get();
-            if (Files.exists(state) && !Files.isDirectory(state)) {
-                throw new BadInput("state " + state + " is not a directory");
-            }
-            if (options.tokenFile().isPresent() || SwarmMembership.exists(state)) {
-                return new SwarmCluster(options, file, name, progress, resources);
-            }
-            try {
-                Files.createDirectories(state);
-            } catch (IOException e) {
-                throw new BadInput("cannot create the state directory " + state + ": " + OneLine.reason(e), e);
-            }
-        }
-        return options.tokenFile().isPresent()
-                ? new SwarmCluster(options, file, name, progress, resources)
-                : new GossipCluster(options, file, name, progress);
+    /** Returns the file's configuration, or else the same for the options. It has at least the JVM's network. */
+    private static NodePlan plan(Optional<ConfigFile> file, NodeSetup setup, DesiredNetwork own) {
+        NodePlan plan = file.map(ConfigFile::plan)
+                .orElseGet(() -> new NodePlan(
+                        "",
+                        Map.of(),
+                        setup.config(),
+                        setup.options(),
+                        Optional.empty(),
+                        SecurityAssociations.NONE,
+                        List.of(),
+                        List.of()));
+        return plan.networks().isEmpty() ? plan.networks(List.of(own)) : plan;
     }
 
-    private OverlayNode start(Cluster cluster, NodePlan plan) throws IOException {
+    private NetworkReconciler open(OverlayNode node, NodePlan plan, String name, ReconcileLoop loop)
+            throws IOException {
         try {
-            resources.add(plan.associations()::wipe);
-            OverlayNode node = cluster.start(plan);
-            resources.add(node);
             if (!plan.associations().equals(SecurityAssociations.NONE)) {
                 node.associate(plan.associations());
             }
-            return node;
         } catch (IllegalArgumentException e) {
             throw new BadInput(plan.location() + e.getMessage(), e);
         }
+        FileReload opened = FileReload.of(node, plan, () -> plan, loop, Console::info);
+        networks = opened;
+        opened.networks().start();
+        opened.networks().hold(name, "the application");
+        return opened.networks();
     }
 
-    private FileReload openNetworks(OverlayNode node, NodePlan plan, String name) throws IOException {
-        NodePlan complete = plan.networks().isEmpty()
-                ? plan.networks(List.of(
-                        DesiredNetwork.empty(Origin.file(""), options.networkSpec(name), options.networkOptions())))
-                : plan;
-        var loop = new ReconcileLoop();
-        resources.add(loop);
-        FileReload networks = FileReload.of(node, complete, () -> complete, loop, Console::info);
-        try {
-            networks.networks().start();
-        } catch (RejectedStateException | IllegalStateException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-        networks.networks().hold(name, "the application");
-        return networks;
+    private static boolean isOpen(OverlayNode node) {
+        GossipConfig gossip = node.config().gossip();
+        return gossip != null && OpenGossip.risk(gossip).isPresent();
     }
 
-    private void checkNetwork(OverlayNode node, OverlayNetwork network, NodePlan plan) throws IOException {
-        NetworkSpec spec = network.spec();
-        if (options.isEncrypted() && !spec.isEncrypted()) {
-            throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option "
-                    + options.encryptionOption() + " requires it");
+    private void warnIfOpen(OverlayNode node) {
+        if (isOpen(node)) {
+            Console.warn("without a key, anyone who can reach "
+                    + Objects.requireNonNull(node.config().gossip()).listen()
+                    + " can join, take over names and replace access rules: run \"overlay-node keys create cluster.key\","
+                    + (options.config().isPresent() ? " and set gossip.keyFile" : " and add private,key-file=cluster.key")
+                    + " on all members");
         }
-        if (options.hasMulticast() && !network.options().hasMulticast()) {
-            throw new IOException(
-                    "network \"" + spec.name() + "\" has no multicast, but the option multicast requires it:"
-                            + " add \"multicast: true\" to the network in the configuration file");
-        }
-        if (spec.isEncrypted() && node.keys().isEmpty() && plan.associations().equals(SecurityAssociations.NONE)) {
-            throw new IOException("network \"" + spec.name()
-                    + "\" is encrypted, but this node has no key: add key-file=FILE on all nodes");
-        }
+    }
+
+    private static void warnOfHiddenRoutes(NetworkSpec network) throws IOException {
         for (Map.Entry<Cidr, String> route : HostRoutes.list().entrySet()) {
-            for (Cidr subnet : spec.subnets()) {
+            for (Cidr subnet : network.subnets()) {
                 // A daemon on this host may have a TUN device in the same network, which hides nothing.
                 if (subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin")) {
                     Console.warn("subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on "
@@ -283,48 +222,61 @@ public final class AgentNode {
                 }
             }
         }
-        List<PoolsStatus.Network> known = node.pools().networks();
-        if (isOwner(node, spec.name())
-                && known.size() > 1
-                && network.peers().count() == 0
-                && options.config().isEmpty()) {
-            Console.warn("no other node is in network " + spec.name() + ": the cluster's networks are "
-                    + known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", ")));
+    }
+
+    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted) throws IOException {
+        FileReload reload = Objects.requireNonNull(networks);
+        NodePlan plan = reload.rules().plan();
+        EndpointSpec endpoint = parts.endpoint().spec();
+        Optional<ControlSocket> control = new AgentControl(
+                        parts.node(),
+                        reload,
+                        parts.membership(),
+                        parts.swarm().map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
+                        parts.network().spec().name(),
+                        Optional.ofNullable(wanted.spec().service()).map(endpoint::service).orElse(endpoint),
+                        wanted.labels(),
+                        modules)
+                .open(plan);
+        if (control.isEmpty()) {
+            return;
         }
-    }
-
-    private static boolean isOwner(OverlayNode node, String network) {
-        return node.pools().networks().stream()
-                .anyMatch(each -> each.name().equals(network) && each.owner().equals(node.name()));
-    }
-
-    /** Rejects subnets in which this node could never allocate an address, however long it waited. */
-    private static void checkAllocatable(List<Cidr> subnets, NodePlan plan) {
-        IpAddress underlay = plan.node().dataPath();
-        for (Cidr subnet : subnets) {
-            if (underlay != null && subnet.contains(underlay)) {
-                throw new BadInput("subnet " + subnet + " contains this host's address " + underlay
-                        + ": choose a subnet that the hosts do not use");
-            }
-            Optional<Refusal> refusal =
-                    AddressPlan.of(Subnet.parse(subnet.toString())).refusal();
-            if (refusal.isPresent()) {
-                throw new BadInput(refusal.get().message() + ": choose another subnet");
-            }
-        }
-    }
-
-    private void openMonitoringPorts(NodePlan plan, ControlSocket control) throws IOException {
+        owner.own(control.get()::close);
         if (plan.metrics().isPresent() || plan.ui().isPresent()) {
             var ports = new MonitoringPorts(plan.metrics(), plan.ui());
-            resources.add(ports);
-            ports.open(control, Console::info);
+            owner.own(ports::close);
+            ports.open(control.get(), Console::info);
         }
+    }
+
+    private String summarize(Member.Attached parts) {
+        EndpointSpec endpoint = parts.endpoint().spec();
+        NetworkSpec network = parts.network().spec();
+        return endpoint.name() + " is "
+                + endpoint.addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "))
+                + " on " + (network.isEncrypted() ? "encrypted " : "") + "network " + network.name()
+                + (options.host().isPrivate() ? ", private" : "") + "; " + place(parts);
+    }
+
+    private String place(Member.Attached parts) {
+        OverlayNode node = parts.node();
+        if (parts.membership().isPresent()) {
+            return (options.state().isEmpty() ? "temporary node " : "node ") + node.name() + " of swarm "
+                    + parts.membership().get().status().swarmId();
+        }
+        if (node.gossipAddress().isEmpty()) {
+            return "without gossip";
+        }
+        if (node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
+            return "outbound-only, so others must join through another node";
+        }
+        return (isOpen(node) ? "without key-file, anyone who reaches this port can use" : "others can use") + " join="
+                + node.gossipAddress().get();
     }
 
     /** Returns the network of this JVM. Must not be called before {@link #start} has returned. */
     public OverlayNetwork network() {
-        return Objects.requireNonNull(attachedNetwork, "the node has not started");
+        return Objects.requireNonNull(attached, "the node has not started").network();
     }
 
     /** Returns one line that says where the JVM is, and how others join it. */
@@ -334,7 +286,7 @@ public final class AgentNode {
 
     /** Stops new connections to the JVM's service from reaching it. Existing connections continue. */
     public void drainService() {
-        Attachment current = attachment;
+        Member current = member;
         if (current != null) {
             current.drainService();
         }
@@ -342,10 +294,11 @@ public final class AgentNode {
 
     /** Closes the application's connections, and waits as long as their peers keep accepting the remaining data. */
     public void deliver() {
-        Attachment current = attachment;
+        Member.Attached parts = attached;
         try {
-            if (current != null) {
-                current.deliver(options.timeout());
+            if (parts != null) {
+                drainService();
+                new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -354,6 +307,10 @@ public final class AgentNode {
 
     /** Leaves the cluster and stops the node. */
     public void close() {
-        resources.close();
+        try {
+            resources.close();
+        } catch (IOException | RuntimeException e) {
+            Console.log(Console.Level.WARN, "the node did not stop cleanly", e);
+        }
     }
 }

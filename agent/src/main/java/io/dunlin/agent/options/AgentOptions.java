@@ -4,15 +4,12 @@ import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.lb.LegalName;
-import io.dunlin.node.NetworkOptions;
-import io.dunlin.node.NetworkSpec;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.overlay.settings.NetworkSettings;
+import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -69,10 +66,10 @@ public record AgentOptions(
         var values = new OptionValues(flag, environment);
         HostPolicy host = HostOptions.parse(values);
         var options = new AgentOptions(
-                values.one(Option.NAME, text -> hostName("endpoint", text)),
-                values.one(Option.NETWORK, text -> legalName("network", text)),
-                values.all(Option.JOIN, AgentOptions::member),
-                values.one(Option.SERVICE, text -> hostName("service", text)),
+                values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
+                values.one(Option.NETWORK, MemberValues::network),
+                values.all(Option.JOIN, MemberValues::member),
+                values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 AccessOptions.parse(values),
                 values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
                 values.isTrue(Option.MULTICAST),
@@ -80,7 +77,7 @@ public record AgentOptions(
                 values.one(Option.TOKEN_FILE, AgentOptions::secretFile),
                 values.one(Option.STATE, AgentOptions::path),
                 values.one(Option.CONFIG, AgentOptions::path),
-                values.one(Option.ADDRESS, AgentOptions::address),
+                values.one(Option.ADDRESS, MemberValues::address),
                 values.all(Option.SUBNET, Cidr::parse),
                 host,
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
@@ -111,47 +108,27 @@ public record AgentOptions(
                     values.source(Option.ALLOW_FROM) + " sets the access rules of a service: add service=NAME");
         }
         if (isEncrypted && keyFile.isEmpty() && tokenFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
-            throw missingKey();
+            throw new BadInput(wording().missingKey());
         }
-        if (join.size() > GossipConfig.MAX_SEEDS / 2) {
+        if (join.size() > MemberValues.MAX_JOIN) {
             throw new BadInput(values.source(Option.JOIN) + " has " + join.size() + " addresses: the maximum is "
-                    + GossipConfig.MAX_SEEDS / 2 + ", and a few are enough");
+                    + MemberValues.MAX_JOIN + ", and a few are enough");
         }
         try {
-            var _ = networkSpec(network.orElse("default"));
+            var _ = networkSettings(network).spec(network.orElse("default"));
         } catch (IllegalArgumentException e) {
             throw new BadInput(values.source(Option.SUBNET) + ": " + e.getMessage(), e);
         }
     }
 
-    /** Returns the error for an encrypted network in a cluster that has no key. */
-    public BadInput missingKey() {
-        return new BadInput("the option " + encryptionOption()
-                + " needs the cluster's key or a swarm's token: add key-file=FILE or token-file=FILE. To create a key,"
-                + " run: overlay-node keys create cluster.key");
+    /** Returns how messages name the options. */
+    public Wording wording() {
+        return new AgentWording((host.isPrivate() ? Option.PRIVATE : Option.ENCRYPTED).key());
     }
 
-    /** Returns the name of the option that requires encryption, for error messages. */
-    public String encryptionOption() {
-        return (host.isPrivate() ? Option.PRIVATE : Option.ENCRYPTED).key();
-    }
-
-    /** Returns what the options require of the network with the given name. */
-    public NetworkSpec networkSpec(String networkName) {
-        return new NetworkSpec(networkName, null, subnets, isEncrypted, false, 0);
-    }
-
-    /** Returns the options that the network must have, and is created with. */
-    public NetworkOptions networkOptions() {
-        return hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
-    }
-
-    /** Returns the addresses to join through. */
-    public List<HostPort> join(int defaultPort) {
-        return join.stream()
-                .map(text -> TypedAddress.parse(text, defaultPort))
-                .distinct()
-                .toList();
+    /** Returns what the options require of the network, whose name may come from the configuration file. */
+    public NetworkSettings networkSettings(Optional<String> networkName) {
+        return new NetworkSettings(networkName, subnets, isEncrypted, hasMulticast);
     }
 
     /** Returns whether the start may have to look up a host name. */
@@ -159,8 +136,8 @@ public record AgentOptions(
         return config.isPresent()
                 || state.isPresent()
                 || tokenFile.isPresent()
-                || join(GossipConfig.DEFAULT_PORT).stream()
-                        .anyMatch(each -> each.address().isUnresolved());
+                || join.stream()
+                        .anyMatch(each -> TypedAddress.parse(each, GossipConfig.DEFAULT_PORT).address().isUnresolved());
     }
 
     private static void reject(OptionValues values, Option given, String advice, Option... excluded) {
@@ -170,38 +147,6 @@ public record AgentOptions(
                         values.source(option) + " cannot be combined with " + values.source(given) + ": " + advice);
             }
         }
-    }
-
-    private static String legalName(String kind, String text) {
-        LegalName.check(kind, text);
-        return text;
-    }
-
-    private static String hostName(String kind, String text) {
-        if (text.equalsIgnoreCase("localhost") || text.chars().allMatch(c -> c == '.' || c >= '0' && c <= '9')) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" cannot be resolved as a name on the overlay: choose another");
-        }
-        return legalName(kind, text);
-    }
-
-    private static String member(String text) {
-        if (TypedAddress.parse(text, GossipConfig.DEFAULT_PORT).port() == 0) {
-            throw new IllegalArgumentException("\"" + text + "\" has port 0: expected 1 to 65535");
-        }
-        return text;
-    }
-
-    private static HostPort address(String text) {
-        HostPort parsed = TypedAddress.parse(text, 0);
-        if (!InterfaceAddress.isName(parsed.host())) {
-            InetAddress address = IpAddress.parse(parsed.host()).toInetAddress();
-            if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
-                throw new IllegalArgumentException(
-                        "other nodes cannot reach " + text + ": expected one address or interface of this host");
-            }
-        }
-        return parsed;
     }
 
     private static Path secretFile(String text) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.TypedAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -22,7 +23,7 @@ class AgentOptionsFuzzTest {
     private static void check(String flag, Map<String, String> environment) {
         try {
             AgentOptions options = AgentOptions.parse(flag, environment);
-            assertThat(options.join(1)).hasSizeLessThanOrEqualTo(options.join().size());
+            options.join().forEach(member -> TypedAddress.parse(member, 1));
             assertThat(options.timeout().isNegative()).isFalse();
         } catch (BadInput e) {
             assertThat(e.getMessage()).isNotBlank().doesNotContain("\n");

@@ -9,6 +9,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.TypedAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -60,7 +61,7 @@ class AgentOptionsTest {
                         "info"));
 
         assertThat(environment).isEqualTo(flag);
-        assertThat(flag.join(7946)).containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
+        assertThat(flag.join().stream().map(each -> TypedAddress.parse(each, 7946)).distinct()).containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
         assertThat(flag.isEncrypted()).isTrue();
         assertThat(flag.host().wildcard()).isEqualTo(Exposure.NONE);
         assertThat(flag.address()).contains(new HostPort("eth0", 9000));
@@ -88,7 +89,7 @@ class AgentOptionsTest {
         assertThat(flag.access().policy())
                 .isEqualTo(AccessPolicy.allowFrom("api:5432", "label=team=ops").audit());
         assertThat(flag.access().labels()).isEqualTo(Map.of("tier", "data", "canary", ""));
-        assertThat(flag.networkOptions().hasMulticast()).isTrue();
+        assertThat(flag.networkSettings(flag.network()).options().hasMulticast()).isTrue();
     }
 
     @Test

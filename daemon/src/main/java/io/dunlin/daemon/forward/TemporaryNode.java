@@ -2,24 +2,25 @@ package io.dunlin.daemon.forward;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.Endpoint;
-import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
-import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
+import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinRefusedException;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NetworkSettings;
+import io.dunlin.overlay.settings.NodeTuning;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -27,9 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,23 +42,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TemporaryNode implements ForwardingNode {
     private static final long PATH_POLL_SECONDS = 1;
-    private static final int NETWORK_POLL_MILLIS = 50;
-    private static final int MAX_NETWORK_POLLS = 60;
 
+    private final Member member;
+    private final Member.Attached attached;
     private final OverlayNode node;
-
-    /** The node's membership in a swarm, or null in a cluster without managers. */
-    private final @Nullable TemporaryMember member;
-
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    // guarded by this
-    private @Nullable Endpoint endpoint;
-    private @Nullable Forwarding forwarding;
+    /** Keeps the node from closing while a forwarding is opened. */
+    private final ReentrantLock lock = new ReentrantLock();
 
-    private TemporaryNode(OverlayNode node, @Nullable TemporaryMember member) {
-        this.node = node;
+    private TemporaryNode(Member member, Member.Attached attached) {
         this.member = member;
+        this.attached = attached;
+        this.node = attached.node();
     }
 
     /**
@@ -72,12 +71,6 @@ public final class TemporaryNode implements ForwardingNode {
         }
     }
 
-    /** Waits until a node has discovered its peers and established keys with them. */
-    @FunctionalInterface
-    public interface Readiness {
-        void await(OverlayNode node) throws InterruptedException;
-    }
-
     /**
      * Joins a cluster and attaches an endpoint with the same name as the node.
      *
@@ -86,34 +79,15 @@ public final class TemporaryNode implements ForwardingNode {
      * @param network the network to attach to, or null if the cluster has only one
      * @param progress receives a progress message for each slow step
      * @throws BadInput if the cluster rejects the node, or the network does not exist or has no free address
-     * @throws IOException if no node that can allocate an address responds
      */
     public static TemporaryNode join(
-            GossipConfig gossip,
-            LinkOptions links,
-            @Nullable String network,
-            Readiness readiness,
-            Consumer<String> progress)
+            GossipConfig gossip, LinkOptions links, @Nullable String network, Consumer<String> progress)
             throws IOException, InterruptedException {
-        ClusterDiscovery discovery = ClusterDiscovery.find(gossip, links, progress);
-        var started = new TemporaryNode(
-                OverlayNode.start(
-                        NodeConfig.named(gossip.name())
-                                .dataPath(gossip.listen().host())
-                                .port(discovery.dataPathPort())
-                                .workers(1)
-                                .gossip(discovery.gossip()),
-                        NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links)),
-                null);
-        try {
-            readiness.await(started.node);
-            started.attach(network, started.networks());
-            readiness.await(started.node); // wait for keys if the network is encrypted
-            return started;
-        } catch (IOException | RuntimeException | InterruptedException e) {
-            started.close();
-            throw e;
-        }
+        var tuning = new NodeTuning(
+                UnaryOperator.identity(),
+                _ -> gossip,
+                NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links));
+        return start(gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, network, progress);
     }
 
     /**
@@ -122,80 +96,65 @@ public final class TemporaryNode implements ForwardingNode {
      * @param network the network to attach to, or null if the swarm has only one that is attachable
      * @throws BadInput if the token is rejected, or the network cannot be used
      */
-    public static TemporaryNode join(
-            SwarmAccess access, @Nullable String network, Readiness readiness, Consumer<String> progress)
+    public static TemporaryNode join(SwarmAccess access, @Nullable String network, Consumer<String> progress)
             throws IOException, InterruptedException {
-        TemporaryMember member = TemporaryMember.join(access, network, progress);
-        var started = new TemporaryNode(member.node().node(), member);
         try {
-            started.attach(
-                    () -> member.node().network(member.network()),
-                    member.membership().scopeLabels());
-            readiness.await(started.node);
-            return started;
-        } catch (IOException | RuntimeException | InterruptedException e) {
-            started.close();
-            throw e;
+            SwarmMembership.checkToken(access.token());
+        } catch (IllegalArgumentException e) {
+            throw new BadInput("--token-file: " + e.getMessage(), e);
         }
+        // An attempt takes 20 seconds to fail if a firewall drops the packets.
+        progress.accept("joining the swarm through " + access.members().get(0));
+        return start(
+                access.name(),
+                access.address(),
+                access.members(),
+                Optional.of(access::token),
+                NodeTuning.NONE,
+                network,
+                progress);
     }
 
-    /**
-     * Returns the networks of the cluster. It waits briefly, because a node may learn of its peers before it learns of
-     * their networks.
-     */
-    private List<PoolsStatus.Network> networks() throws InterruptedException {
-        List<PoolsStatus.Network> known = node.pools().networks();
-        for (int i = 0; known.isEmpty() && i < MAX_NETWORK_POLLS; i++) {
-            if (closed.await(NETWORK_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                break;
-            }
-            known = node.pools().networks();
-        }
-        return known;
-    }
-
-    private void attach(@Nullable String requested, List<PoolsStatus.Network> knownNetworks) throws IOException {
-        PoolsStatus.Network known = choose(requested, knownNetworks);
-        if (known.isEncrypted() && node.keys().isEmpty()) {
-            throw new BadInput("network " + known.name()
-                    + " is encrypted with static keys: omit --join and run the command on one of its nodes");
-        }
-        attach(() -> node.network(NetworkSpec.named(known.name())), Map.of());
-    }
-
-    private synchronized void attach(Supplier<OverlayNetwork> network, Map<String, String> labels) throws IOException {
+    private static TemporaryNode start(
+            String name,
+            String address,
+            List<HostPort> members,
+            Optional<Supplier<String>> token,
+            NodeTuning tuning,
+            @Nullable String network,
+            Consumer<String> progress)
+            throws IOException, InterruptedException {
+        var settings = new JoinSettings(
+                name,
+                members.stream().map(HostPort::toString).toList(),
+                Optional.of(new HostPort(address, 0)),
+                Optional.empty(),
+                token,
+                Optional.empty(),
+                new NetworkSettings(Optional.ofNullable(network), List.of(), false, false),
+                tuning,
+                Optional.empty(),
+                true,
+                new CommandWording(),
+                progress);
+        var member = new Member(
+                settings,
+                new EndpointSettings(EndpointSpec.named(name), Map.of(), AccessPolicy.OPEN, false),
+                new Progress(Optional.empty(), settings.wording(), System::nanoTime, progress));
         try {
-            endpoint = network.get()
-                    .attach(EndpointSpec.named(node.name()).sockets(), EndpointOptions.DEFAULT.labels(labels));
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            throw new BadInput(OneLine.of(e), e);
+            return new TemporaryNode(member, member.start());
+        } catch (JoinRefusedException e) {
+            throw new BadInput(e);
         }
-    }
-
-    private static PoolsStatus.Network choose(@Nullable String requested, List<PoolsStatus.Network> known) {
-        String names = known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", "));
-        if (known.isEmpty()) {
-            throw new BadInput("the cluster has no network yet: create one with \"overlay-node network create\"");
-        }
-        if (requested == null) {
-            if (known.size() > 1) {
-                throw new BadInput("the cluster has several networks, choose one with --network: " + names);
-            }
-            return known.getFirst();
-        }
-        return known.stream()
-                .filter(each -> each.name().equals(requested))
-                .findFirst()
-                .orElseThrow(() ->
-                        new BadInput("the cluster has no network \"" + requested + "\": expected one of " + names));
     }
 
     /** Returns a human-readable message with the node's name and addresses. */
-    public synchronized String joinMessage() {
-        Endpoint attached = Optional.ofNullable(endpoint).orElseThrow();
-        return (member == null ? "joined the cluster as node " : "joined the swarm as temporary node ") + node.name()
-                + ", with "
-                + attached.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "));
+    public String joinMessage() {
+        return (attached.membership().isEmpty() ? "joined the cluster as node " : "joined the swarm as temporary node ")
+                + node.name() + ", with "
+                + attached.endpoint().spec().addresses().stream()
+                        .map(IpAddress::toString)
+                        .collect(Collectors.joining(" and "));
     }
 
     @Override
@@ -207,14 +166,16 @@ public final class TemporaryNode implements ForwardingNode {
             Consumer<String> errors)
             throws IOException {
         var desired = ForwardingSpec.parse(listen, target, isUdp);
-        synchronized (this) {
-            if (endpoint == null) {
-                return; // already closed
+        lock.lock();
+        try {
+            if (closed.getCount() == 0) {
+                return;
             }
-            forwarding = desired.open(endpoint, errors);
-            onStart.accept(
-                    forwarding.listenAddress(),
-                    node.networks().getFirst().spec().name());
+            Forwarding forwarding = desired.open(attached.endpoint(), errors);
+            member.own(forwarding::close);
+            onStart.accept(forwarding.listenAddress(), attached.network().spec().name());
+        } finally {
+            lock.unlock();
         }
         try {
             watchPaths(errors);
@@ -232,8 +193,9 @@ public final class TemporaryNode implements ForwardingNode {
     private void watchPaths(Consumer<String> errors) throws IOException, InterruptedException {
         var reported = new HashSet<String>();
         while (!closed.await(PATH_POLL_SECONDS, TimeUnit.SECONDS)) {
-            if (member != null && member.membership().isRemoved()) {
-                throw new IOException(member.membership().status().error());
+            Optional<SwarmMembership> removed = attached.membership().filter(SwarmMembership::isRemoved);
+            if (removed.isPresent()) {
+                throw new IOException(removed.get().status().error());
             }
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
@@ -270,17 +232,13 @@ public final class TemporaryNode implements ForwardingNode {
      * first has finished.
      */
     @Override
-    public synchronized void close() throws IOException {
-        closed.countDown();
-        try (Closeable _ = member == null ? node::close : member.node()) {
-            if (forwarding != null) {
-                forwarding.close();
-                forwarding = null;
-            }
-            if (endpoint != null) {
-                endpoint.close();
-                endpoint = null;
-            }
+    public void close() throws IOException {
+        lock.lock();
+        try {
+            closed.countDown();
+            member.close();
+        } finally {
+            lock.unlock();
         }
     }
 }

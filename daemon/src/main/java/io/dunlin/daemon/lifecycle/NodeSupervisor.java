@@ -1,7 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.swarm.SeedProbe;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -12,6 +11,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
+import io.dunlin.overlay.seeds.SeedProbe;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

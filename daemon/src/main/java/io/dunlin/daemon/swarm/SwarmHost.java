@@ -9,6 +9,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Reachability;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.seeds.SeedProbe;
 import io.dunlin.swarm.assembly.Credentials;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmBackup;

@@ -15,16 +15,26 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.seeds.DataPathDiscovery;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.SwarmConfig;
+import io.dunlin.swarm.SwarmNetworkSpec;
+import io.dunlin.swarm.SwarmNode;
+import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node that joins a cluster for the duration of one command, on loopback addresses. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -47,8 +58,6 @@ class TemporaryNodeTest {
     private static final String LOCAL_ADDRESS = "127.0.72.2";
     private static final String RELEASED_ADDRESS = "127.0.72.3";
     private static final LinkOptions NO_PROXY = LinkOptions.DEFAULT.noProxy();
-    private static final TemporaryNode.Readiness READINESS = node ->
-            await(() -> node.waitsFor().toString(), () -> node.waitsFor().isEmpty());
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
@@ -100,7 +109,7 @@ class TemporaryNodeTest {
 
     private TemporaryNode join(int key, @Nullable String network) throws IOException, InterruptedException {
         return TemporaryNode.join(
-                gossip("laptop", LOCAL_ADDRESS, key).join(CLUSTER_ADDRESS), NO_PROXY, network, READINESS, lines::add);
+                gossip("laptop", LOCAL_ADDRESS, key).join(CLUSTER_ADDRESS), NO_PROXY, network, lines::add);
     }
 
     private static String echo(HostPort at) throws IOException {
@@ -136,11 +145,50 @@ class TemporaryNodeTest {
                 () -> there.pools().networks().getFirst().usage().getFirst().inQuarantine() == 1);
     }
 
+    @Test
+    void inASwarmItHasTheLabelsOfItsTokenUntilThatIsRevoked(@TempDir Path directory) throws Exception {
+        var config = SwarmConfig.of(NodeConfig.named("host1").dataPath(CLUSTER_ADDRESS).port(DATA_PATH_PORT), directory)
+                .listen(CLUSTER_ADDRESS)
+                .options(NodeOptions.DEFAULT.links(NO_PROXY));
+        try (SwarmNode manager = SwarmNode.init(config)) {
+            manager.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());
+            OverlayNetwork network = manager.network("backend");
+            ServerSocket web = network.attach(EndpointSpec.named("web").sockets())
+                    .serverSocketFactory()
+                    .createServerSocket(80);
+            String token = manager.swarm()
+                    .createToken(SwarmTokenSpec.named("ci").network("backend").label("team", "ops"))
+                    .secret()
+                    .orElseThrow();
+            var access = new TemporaryNode.SwarmAccess(
+                    "laptop", LOCAL_ADDRESS, List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)), token);
+
+            assertThatThrownBy(() -> TemporaryNode.join(access, "frontend", _ -> {})).isInstanceOf(BadInput.class);
+            try (TemporaryNode laptop = TemporaryNode.join(access, null, _ -> {})) {
+                var _ = background.submit(() -> {
+                    laptop.forward("0", "web:80", false, (at, _) -> lines.add(at), lines::add);
+                    return null;
+                });
+                HostPort at = HostPort.parse(lines.take(), 0);
+                try (var _ = new Socket(at.host(), at.port());
+                        Socket accepted = web.accept()) {
+                    assertThat(network.caller(accepted.getRemoteSocketAddress()).orElseThrow().labels())
+                            .containsEntry("team", "ops");
+                }
+            }
+
+            manager.swarm().revokeToken("ci");
+            assertThatThrownBy(() -> TemporaryNode.join(access, null, _ -> {}))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageStartingWith("cannot join the swarm: this scoped token has expired or has been revoked");
+        }
+    }
+
     /** Joins and leaves on another thread. */
     private Future<?> visit(String... seeds) {
         return background.submit(() -> {
             GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(seeds);
-            TemporaryNode.join(laptop, NO_PROXY, null, READINESS, lines::add).close();
+            TemporaryNode.join(laptop, NO_PROXY, null, lines::add).close();
             return null;
         });
     }
@@ -150,7 +198,7 @@ class TemporaryNodeTest {
         Future<?> visit = visit(CLUSTER_ADDRESS);
         assertThat(lines.take())
                 .isEqualTo("waiting for a member to respond: " + CLUSTER_ADDRESS
-                        + ":7946: cannot connect: Connection refused");
+                        + ":7946 (Connection refused)");
         start(NetworkSpec.named("backend"));
         visit.get();
     }
@@ -188,7 +236,7 @@ class TemporaryNodeTest {
     void sharesItsAddressWithANodeOfTheCluster() throws Exception {
         OverlayNode there = start(NetworkSpec.named("backend").encrypted());
         GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
-        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, READINESS, lines::add)) {
+        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, lines::add)) {
             Thread.ofVirtual().start(() -> {
                 try {
                     laptop.forward("0", "web:80", false, (at, _) -> lines.add(at), lines::add);
@@ -213,14 +261,16 @@ class TemporaryNodeTest {
     @Test
     void needsTheClustersPortIfNoNodeCanReachAFreePort() throws Exception {
         GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
+        var wording = new CommandWording();
+        var progress = new Progress(Optional.empty(), wording, System::nanoTime, lines::add);
         try (Gossip _ = startReleasedMember()) {
             try (var _ = new DatagramSocket(DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {
-                assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, READINESS, lines::add))
+                assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, lines::add))
                         .isInstanceOf(BadInput.class)
                         .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
                         .hasMessageContaining("omit --join");
             }
-            assertThat(ClusterDiscovery.find(laptop, NO_PROXY, lines::add).dataPathPort())
+            assertThat(DataPathDiscovery.find(laptop, NO_PROXY, wording, progress).dataPathPort())
                     .isEqualTo(DATA_PATH_PORT);
         }
     }
@@ -229,7 +279,7 @@ class TemporaryNodeTest {
     void reportsAMemberThatCannotReachItsFreePort() throws Exception {
         start(NetworkSpec.named("backend"));
         GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
-        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, READINESS, lines::add);
+        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, lines::add);
                 Gossip _ = startReleasedMember(CLUSTER_ADDRESS)) {
             Thread.ofVirtual().start(() -> {
                 try {

@@ -1,5 +1,7 @@
 package io.dunlin.overlay.input;
 
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -57,6 +60,22 @@ public final class JoinTokenText {
             throw new BadInput(source + " contains " + tokens.size() + " different join tokens: keep one");
         }
         return tokens.getFirst();
+    }
+
+    /**
+     * Returns the token in a file, and warns if every user can read it.
+     *
+     * @throws BadInput if the file does not contain exactly one well-formed token
+     */
+    public static String readValid(Path file, Consumer<String> log) {
+        String token = read(file);
+        try {
+            SwarmMembership.checkToken(token);
+            warning(file).ifPresent(line -> PrintableLog.of(JoinTokenText.class).warn(log, line));
+        } catch (IllegalArgumentException | IOException e) {
+            throw new BadInput("token file " + file + ": " + e.getMessage(), e);
+        }
+        return token;
     }
 
     /** Returns a warning if every user can read the file, and can therefore join the swarm. */

@@ -1,10 +1,12 @@
 package io.dunlin.overlay.input;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Reads a gossip key file: one base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. Blank
@@ -15,6 +17,13 @@ public final class KeyFile {
     private static final int MAX_BYTES = 4096;
 
     private KeyFile() {}
+
+    /** Returns the keys in the file, and warns if the file belongs to another user. */
+    public static KeyRing read(Path file, Consumer<String> log) {
+        KeyRing keys = read(file);
+        SecretFile.warning(file).ifPresent(line -> PrintableLog.of(KeyFile.class).warn(log, line));
+        return keys;
+    }
 
     /**
      * Returns the keys in the file.

@@ -154,6 +154,7 @@ class ArchitectureTest {
                         "io.dunlin.netty",
                         "io.dunlin.nio",
                         "io.dunlin.node",
+                        "io.dunlin.overlay",
                         "io.dunlin.swarm",
                         "io.dunlin.swarm.manage",
                         "io.dunlin.tcp",
@@ -291,6 +292,21 @@ class ArchitectureTest {
                 .that(resideInAnyPackage("io.dunlin.swarm..", "io.dunlin.docker.."))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.dunlin.runners..", "io.dunlin.daemon..", "io.dunlin.cli.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void theEntryPointNeedsNeitherTheDaemonNorDocker() {
+        noClasses()
+                .that(resideInAPackage("io.dunlin.overlay.."))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                        "io.dunlin.agent..",
+                        "io.dunlin.cli..",
+                        "io.dunlin.daemon..",
+                        "io.dunlin.docker..",
+                        "io.dunlin.engine..",
+                        "io.dunlin.runners.."))
                 .check(CLASSES);
     }
 
@@ -465,7 +481,7 @@ class ArchitectureTest {
     void coresTakeTimeAndRandomnessFromOutside() {
         noClasses()
                 .that(not(resideInAnyPackage(
-                        "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                        "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.overlay..", "io.dunlin.testkit..")))
                 .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
@@ -519,6 +535,7 @@ class ArchitectureTest {
                         "io.dunlin.netty..",
                         "io.dunlin.nio..",
                         "io.dunlin.node..",
+                        "io.dunlin.overlay..",
                         "io.dunlin.swarm..",
                         "io.dunlin.tcp.."))
                 .should()

@@ -26,6 +26,15 @@ public final class RejectedException extends IOException {
         return String.valueOf(getMessage()).endsWith(REMOVED);
     }
 
+    /**
+     * Returns whether the managers cannot commit anything at the moment, so that a later attempt may succeed after all.
+     * This matches the words that all versions send.
+     */
+    public boolean isOutage() {
+        String message = String.valueOf(getMessage());
+        return message.startsWith("no quorum: ") || message.startsWith("this manager is stopped, ");
+    }
+
     /** Returns whether the manager's version does not know the request. This matches the words that all versions send. */
     public boolean isUnknownRequest() {
         return String.valueOf(getMessage()).contains("upgrade it");

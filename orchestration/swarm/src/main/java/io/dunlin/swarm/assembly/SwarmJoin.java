@@ -65,9 +65,10 @@ public final class SwarmJoin {
                         : Memberships.join(setup, advertise, token, members, keys));
     }
 
-    /** Returns whether an attempt failed because a manager has rejected it, or belongs to another swarm. */
+    /** Returns whether an attempt failed because a manager has rejected it for good, or belongs to another swarm. */
     public static boolean isRejection(IOException failure) {
-        return failure instanceof RejectedException || failure instanceof UntrustedPeerException;
+        return (failure instanceof RejectedException rejected && !rejected.isOutage())
+                || failure instanceof UntrustedPeerException;
     }
 
     /** Returns whether an attempt failed because of this host, such as its disk, and must not be repeated. */

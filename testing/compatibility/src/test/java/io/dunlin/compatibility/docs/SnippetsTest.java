@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnippetsTest {
     /** The variables that a snippet may use without declaring them. */
     private static final String VARIABLES = """
-            OverlayNode node; OverlayNetwork network; Endpoint endpoint; NodeConfig config; Path directory; \
+            Overlay overlay; OverlayNode node; OverlayNetwork network; Endpoint endpoint; NodeConfig config; Path directory; \
             TaskRunner runner; String token; PacketBatch batch; io.netty.channel.ChannelHandler handler; \
             io.micrometer.core.instrument.MeterRegistry registry;""";
 

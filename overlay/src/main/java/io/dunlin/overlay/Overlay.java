@@ -1,0 +1,429 @@
+package io.dunlin.overlay;
+
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
+import io.dunlin.node.Caller;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.overlay.attach.Member;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.JoinTokenText;
+import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.input.MemberValues;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NetworkSettings;
+import io.dunlin.overlay.settings.NodeTuning;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Wording;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.spi.SelectorProvider;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import javax.net.ServerSocketFactory;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A program's place on an encrypted overlay network: a name, an address, and sockets that reach other workloads by their
+ * names. It runs a node in this JVM, and needs no privileges.
+ *
+ * <pre>{@code
+ * try (var web = Overlay.named("web").keyFile(Path.of("cluster.key")).join("host1").start();
+ *         var listener = web.serverSocketFactory().createServerSocket(80);
+ *         var database = web.socketFactory().createSocket("db", 5432)) {
+ *     Socket client = listener.accept();
+ *     boolean isApi = web.caller(client).filter(caller -> caller.isService("api")).isPresent();
+ * }
+ * }</pre>
+ *
+ * <p>Its sockets and channels use only the overlay, even for the wildcard and loopback addresses. They take no port of the
+ * host, and cannot reach any host's own address, so their traffic never leaves in clear text. The JDK's sockets are not
+ * affected.
+ *
+ * <p>Thread-safe. Several instances can share a JVM. Close each before the JVM exits, so that it delivers the remaining
+ * data of its sockets and leaves the cluster.
+ */
+public final class Overlay implements Closeable {
+    private final Member member;
+    private final Member.Attached attached;
+    private final SelectorProvider channels;
+
+    private Overlay(Member member, Member.Attached attached) {
+        this.member = member;
+        this.attached = attached;
+        this.channels = OverlaySelectorProvider.of(attached.endpoint().socketHost());
+    }
+
+    /**
+     * Begins the settings of a program.
+     *
+     * @param name the name under which others reach the program, which must be unique in the cluster
+     */
+    public static Builder named(String name) {
+        return new Builder(MemberValues.hostName("endpoint", name));
+    }
+
+    /** Returns a factory for sockets that connect through the overlay. They also accept unresolved overlay names. */
+    public SocketFactory socketFactory() {
+        return endpoint().socketFactory();
+    }
+
+    /** Returns a factory for server sockets that listen on the overlay. */
+    public ServerSocketFactory serverSocketFactory() {
+        return endpoint().serverSocketFactory();
+    }
+
+    /**
+     * Returns the provider of the overlay's TCP and UDP channels, and of the selectors that they need. Channels take only
+     * {@linkplain #resolve resolved} addresses.
+     */
+    public SelectorProvider selectorProvider() {
+        return channels;
+    }
+
+    /**
+     * Resolves the name of an endpoint or a service, or parses an IP address. It neither blocks nor asks the host's DNS.
+     *
+     * @return at least one address
+     * @throws UnknownHostException if no running workload has the name
+     */
+    public List<InetAddress> resolve(String name) throws UnknownHostException {
+        List<IpAddress> found = network()
+                .services()
+                .zone()
+                .flatMap(zone -> zone.addressesOf(name))
+                .orElseGet(() -> literal(name));
+        if (found.isEmpty()) {
+            throw new UnknownHostException(
+                    name + ": no running endpoint or service in network " + network().spec().name() + " has this name");
+        }
+        var addresses = new ArrayList<InetAddress>();
+        for (IpAddress each : found) {
+            addresses.add(InetAddress.getByAddress(name, each.toInetAddress().getAddress()));
+        }
+        return List.copyOf(addresses);
+    }
+
+    private static List<IpAddress> literal(String text) {
+        try {
+            return List.of(IpAddress.parse(text));
+        } catch (IllegalArgumentException _) {
+            return List.of(); // It is a name.
+        }
+    }
+
+    /** Returns the program's address on the overlay. {@link #endpoint} lists both addresses of a dual-stack network. */
+    public InetAddress address() {
+        return endpoint().spec().addresses().get(0).toInetAddress();
+    }
+
+    /**
+     * Returns the workload at the other end of a connection. Ask when the connection is accepted, because an address can
+     * later be allocated to another workload.
+     *
+     * @return empty for a client of a published port, and for a socket whose local address is not this program's on the
+     *     overlay
+     */
+    public Optional<Caller> caller(Socket socket) {
+        return endpoint().spec().addresses().contains(IpAddress.of(socket.getLocalAddress()))
+                ? caller(socket.getRemoteSocketAddress())
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the workload that has an address, as {@link OverlayNetwork#caller(SocketAddress)} does. Pass only the remote
+     * addresses of this overlay's sockets and channels: a client on the host's network may have the same address.
+     */
+    public Optional<Caller> caller(@Nullable SocketAddress remote) {
+        return network().caller(remote);
+    }
+
+    /** Returns the {@code HOST:PORT} through which others can {@linkplain Builder#join join}, unless this host is behind NAT. */
+    public String joinAddress() {
+        return node().gossipAddress().orElseThrow().toString();
+    }
+
+    /** Returns the program's endpoint. Its {@link Endpoint#socketHost} is what other socket adapters need. */
+    public Endpoint endpoint() {
+        return attached.endpoint();
+    }
+
+    /** Returns the program's network, with its peers, services and access rules. */
+    public OverlayNetwork network() {
+        return attached.network();
+    }
+
+    /** Returns the underlying node, with its health, counters and other networks. Do not close it. */
+    public OverlayNode node() {
+        return attached.node();
+    }
+
+    /**
+     * Leaves the cluster and stops the node. Closed sockets first deliver their remaining data, for up to the
+     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout}, and open ones are reset. Idempotent.
+     */
+    @Override
+    public void close() throws IOException {
+        member.close();
+    }
+
+    @Override
+    public String toString() {
+        return endpoint().spec().name() + " at " + address().getHostAddress() + " in network "
+                + network().spec().name();
+    }
+
+    /**
+     * The settings of an {@link Overlay}, which mean the same as the Java agent's options. A key or a token is required.
+     * Not thread-safe. Each method returns this builder, and throws {@link IllegalArgumentException} for an invalid value.
+     */
+    public static final class Builder {
+        private static final PrintableLog LOG = PrintableLog.of(Overlay.class);
+
+        private final String name;
+        private final List<String> join = new ArrayList<>();
+        private final List<Cidr> subnets = new ArrayList<>();
+        private final List<AccessRule> rules = new ArrayList<>();
+        private final Map<String, String> labels = new HashMap<>();
+
+        private Optional<String> network = Optional.empty();
+        private Optional<String> service = Optional.empty();
+        private Optional<HostPort> address = Optional.empty();
+        private Optional<Supplier<KeyRing>> key = Optional.empty();
+        private Optional<Supplier<String>> token = Optional.empty();
+        private Optional<Path> state = Optional.empty();
+        private Duration timeout = Duration.ofSeconds(30);
+        private NodeOptions options = NodeOptions.DEFAULT;
+        private UnaryOperator<NodeConfig> config = UnaryOperator.identity();
+        private boolean hasMulticast;
+        private boolean allowsPlaintext;
+
+        private Builder(String name) {
+            this.name = name;
+        }
+
+        /**
+         * Sets the network, which is created if it does not exist. In a swarm, a manager must create it as attachable. The
+         * default is the only network, or else {@code overlay}.
+         */
+        public Builder network(String networkName) {
+            network = Optional.of(MemberValues.network(networkName));
+            return this;
+        }
+
+        /**
+         * Adds members to join through, as {@code HOST[:PORT]}. Without any, the program founds a cluster. All members may
+         * have the same list: one that finds its own address there founds the cluster if nobody responds.
+         */
+        public Builder join(String... members) {
+            for (String member : members) {
+                join.add(MemberValues.member(member));
+            }
+            return this;
+        }
+
+        /** Reads the cluster's key from a file, as {@code overlay-node keys create} writes it. Only its owner may have access. */
+        public Builder keyFile(Path file) {
+            Objects.requireNonNull(file, "file");
+            key = Optional.of(() -> KeyFile.read(file, DefaultListener.of(name)));
+            return this;
+        }
+
+        /** Sets the cluster's key, which is 16, 24 or 32 random bytes. Whoever has it can join. The array is copied. */
+        public Builder key(byte[] bytes) {
+            if (!KeyRing.isKeyLength(bytes.length)) {
+                throw new IllegalArgumentException(
+                        "invalid key length of " + bytes.length + " bytes: expected 16, 24 or 32 random bytes");
+            }
+            byte[] copy = bytes.clone();
+            key = Optional.of(() -> KeyRing.of(copy.clone()));
+            return this;
+        }
+
+        /** Reads a swarm's join token from a file. Without a {@link #state} directory, the node is temporary. */
+        public Builder tokenFile(Path file) {
+            Objects.requireNonNull(file, "file");
+            token = Optional.of(() -> JoinTokenText.readValid(file, DefaultListener.of(name)));
+            return this;
+        }
+
+        /** Sets a swarm's join token, instead of {@link #tokenFile}. */
+        public Builder token(String text) {
+            SwarmMembership.checkToken(text);
+            token = Optional.of(() -> text);
+            return this;
+        }
+
+        /**
+         * Makes the program a backend of a service, whose name resolves to a virtual IP. If other backends are serving, it
+         * gets connections only once it listens. In a swarm, a manager must create the service.
+         */
+        public Builder service(String serviceName) {
+            service = Optional.of(MemberValues.hostName("service", serviceName));
+            return this;
+        }
+
+        /** Adds {@linkplain AccessRule#parse access rules} to the {@link #service}, such as {@code api:5432}. Not for a swarm. */
+        public Builder allowFrom(String... accessRules) {
+            for (String rule : accessRules) {
+                rules.add(AccessRule.parse(rule));
+            }
+            return this;
+        }
+
+        /** Adds a label, which access rules can match and servers can {@linkplain Caller#labels read}. */
+        public Builder label(String labelKey, String value) {
+            labels.putAll(EndpointOptions.DEFAULT.labels(Map.of(labelKey, value)).labels());
+            return this;
+        }
+
+        /** Adds a subnet that the network must have, such as {@code 10.1.0.0/24}. By default, a new network gets a free one. */
+        public Builder subnet(String cidr) {
+            subnets.add(Cidr.parse(cidr));
+            return this;
+        }
+
+        /** Requires that the network carries multicast and broadcast. */
+        public Builder multicast() {
+            hasMulticast = true;
+            return this;
+        }
+
+        /**
+         * Sets the address or interface at which other nodes reach this host, optionally with the gossip port, as in
+         * {@code eth0:8000}. The default is the source of the route to the members, or of the default route.
+         */
+        public Builder address(String underlay) {
+            address = Optional.of(MemberValues.address(underlay));
+            return this;
+        }
+
+        /**
+         * Sets a directory for this program only, with which it keeps its address and its swarm membership when it
+         * restarts. By default, nothing is stored, and closing releases the address.
+         */
+        public Builder state(Path directory) {
+            state = Optional.of(directory);
+            return this;
+        }
+
+        /** Sets how long {@link #start} waits for the cluster. The default is 30 seconds. Waits under 2.5 seconds never fail. */
+        public Builder timeout(Duration limit) {
+            if (limit.isNegative()) {
+                throw new IllegalArgumentException("timeout must not be negative: " + limit);
+            }
+            timeout = limit;
+            return this;
+        }
+
+        /** Sets the options of the underlying node, such as its buffer limit, port policy and proxy. */
+        public Builder nodeOptions(NodeOptions nodeOptions) {
+            options = Objects.requireNonNull(nodeOptions, "nodeOptions");
+            return this;
+        }
+
+        /**
+         * Changes the configuration of the underlying node, such as its single worker or its data-path port. Its address
+         * and gossip settings are replaced afterwards.
+         */
+        public Builder nodeConfig(UnaryOperator<NodeConfig> change) {
+            config = Objects.requireNonNull(change, "change");
+            return this;
+        }
+
+        /**
+         * Gives up privacy: the program may use an unencrypted network, and creates one if there is none. It also needs no
+         * key, and then anyone who can reach its host can join.
+         */
+        public Builder allowPlaintext() {
+            allowsPlaintext = true;
+            return this;
+        }
+
+        /**
+         * Joins the cluster, and blocks until the running peers can reach the program. If it fails, nothing is left running.
+         *
+         * @throws IllegalArgumentException if the settings are incomplete or contradictory, or a file is unusable
+         * @throws InterruptedIOException if the thread is interrupted
+         * @throws IOException at once if the cluster refuses the key or token, or its network contradicts the settings; after
+         *     the {@link #timeout} if the cluster does not respond, or the name is in use
+         */
+        public Overlay start() throws IOException {
+            checkCombination();
+            Wording wording = new BuilderWording();
+            Consumer<String> log = DefaultListener.of(name);
+            var settings = new JoinSettings(
+                    name,
+                    List.copyOf(join),
+                    address,
+                    key,
+                    token,
+                    state,
+                    new NetworkSettings(network, List.copyOf(subnets), !allowsPlaintext, hasMulticast),
+                    new NodeTuning(config, UnaryOperator.identity(), options),
+                    Optional.empty(),
+                    false,
+                    wording,
+                    log);
+            EndpointSpec spec = EndpointSpec.named(name);
+            var endpoint = new EndpointSettings(
+                    service.map(spec::service).orElse(spec),
+                    EndpointOptions.DEFAULT.labels(labels).labels(),
+                    rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
+                    state.isPresent());
+            var progress = new Progress(Optional.of(timeout), wording, System::nanoTime, line -> LOG.info(log, line));
+            var member = new Member(settings, endpoint, progress);
+            try {
+                return new Overlay(member, member.start());
+            } catch (BadInput e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while " + name + " was joining its cluster");
+            }
+        }
+
+        private void checkCombination() {
+            if (token.isPresent() && (key.isPresent() || !subnets.isEmpty() || !rules.isEmpty())) {
+                throw new IllegalArgumentException(
+                        "a token cannot be combined with a key, subnet or allowFrom: a swarm's managers decide these");
+            }
+            if (!rules.isEmpty() && service.isEmpty()) {
+                throw new IllegalArgumentException("allowFrom sets the access rules of a service: add service(NAME)");
+            }
+            if (join.size() > MemberValues.MAX_JOIN) {
+                throw new IllegalArgumentException("join has " + join.size() + " addresses: the maximum is "
+                        + MemberValues.MAX_JOIN + ", and a few are enough");
+            }
+        }
+    }
+}

@@ -1,0 +1,327 @@
+package io.dunlin.overlay.attach;
+
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Refusal;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Origin;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.join.Cluster;
+import io.dunlin.overlay.join.PeerSync;
+import io.dunlin.overlay.join.Resources;
+import io.dunlin.overlay.settings.ConfiguredNode;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinRefusedException;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NetworkSettings;
+import io.dunlin.overlay.settings.NodeSetup;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Wording;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One program's node and endpoint. Thread-safe. It starts in these steps, and tells {@link Progress} what each of them is
+ * waiting for:
+ *
+ * <ol>
+ *   <li>It finds the {@link Cluster}, and with it the underlay address.
+ *   <li>It starts the node, and waits for the state of the cluster.
+ *   <li>It opens the network, or creates it.
+ *   <li>It sets the access rules of the program's service, and makes the program's {@link Attachment} to the network.
+ *   <li>It waits until the peers know the endpoint and the keys are agreed, so that the first connection works.
+ * </ol>
+ *
+ * <p>All steps treat a failure by its kind:
+ *
+ * <ul>
+ *   <li>No response, or no quorum, is retried.
+ *   <li>A wrong setting, a failure of this host, and a key or token that a member has refused end the start at once.
+ *   <li>What somebody else can remedy, such as a missing network or a name in use, is retried too, because a deployment
+ *       starts its parts in any order. A {@linkplain JoinSettings#isGuest guest} has no time limit, so it fails instead.
+ * </ul>
+ *
+ * <p>Unlike the daemon, it never replaces the node or the endpoint, because the program's sockets live in them.
+ */
+public final class Member implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(Member.class);
+    private static final long POLL_MILLIS = 100;
+
+    /** How long an abandoned start may take to end. If it is still dialing then, it cleans up when that has failed. */
+    private static final long ABORT_MILLIS = 5000;
+
+    private final JoinSettings settings;
+    private final EndpointSettings wanted;
+    private final Progress progress;
+    private final Resources resources = new Resources();
+
+    private volatile @Nullable Attachment attachment;
+
+    /** Opens the networks of a node that has just started. */
+    public interface Networks {
+        /** Opens only the program's network, and lets the program open others on the node. */
+        Networks OWN = (node, _, own, loop) -> {
+            var _ = node.network(own.spec(), own.networkOptions());
+            var reconciler = NetworkReconciler.shared(node, loop, DefaultListener.of(node.name()));
+            var _ = reconciler.claim(own.name());
+            return reconciler;
+        };
+
+        /** Returns a reconciler in which a network with the name of {@code own} is open. */
+        NetworkReconciler open(OverlayNode node, NodeSetup setup, DesiredNetwork own, ReconcileLoop loop)
+                throws IOException;
+    }
+
+    /**
+     * The running parts of a member.
+     *
+     * @param membership the node's membership in a swarm, if it has one
+     * @param swarm applies that swarm's services to the node
+     */
+    public record Attached(
+            OverlayNode node,
+            OverlayNetwork network,
+            Endpoint endpoint,
+            Optional<SwarmMembership> membership,
+            Optional<SwarmAgent> swarm) {}
+
+    public Member(JoinSettings settings, EndpointSettings wanted, Progress progress) {
+        this.settings = settings;
+        this.wanted = wanted;
+        this.progress = progress;
+    }
+
+    /**
+     * Takes all steps on another thread, while this one enforces the time limit. If that fails, the member is closed.
+     *
+     * @throws BadInput if a setting or a file is wrong
+     * @throws JoinRefusedException if the cluster does not admit the node
+     * @throws IOException if the node cannot start in time, or the network contradicts the settings
+     */
+    public Attached start() throws IOException, InterruptedException {
+        var steps = new FutureTask<>(() -> {
+            Attached attached = attach(Networks.OWN);
+            awaitPeers(attached);
+            return attached;
+        });
+        var starter = new Thread(steps, "dunlin-start-" + settings.name());
+        starter.setDaemon(true);
+        starter.start();
+        try {
+            return await(steps);
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            try (resources) {
+                starter.interrupt();
+                starter.join(ABORT_MILLIS);
+            } catch (IOException | RuntimeException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        }
+    }
+
+    private Attached await(Future<Attached> steps) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return steps.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                progress.check();
+            } catch (ExecutionException e) {
+                switch (e.getCause()) {
+                    case IOException failure -> throw failure;
+                    case RuntimeException failure -> throw failure;
+                    case Error failure -> throw failure;
+                    case null, default -> throw new IOException("the start was interrupted", e);
+                }
+            }
+        }
+    }
+
+    /** Takes the first four steps on this thread, without a time limit. Call {@link #close} even if this method fails. */
+    public Attached attach(Networks networks) throws IOException, InterruptedException {
+        Cluster cluster = Cluster.of(settings, progress, resources);
+        if (cluster.hasManagers() && !wanted.policy().isOpen()) {
+            throw new BadInput(settings.state().map(Path::toString).orElse("the token")
+                    + " belongs to a member of a swarm, whose managers decide on access rules: remove "
+                    + settings.wording().option("allow-from")
+                    + ", and run \"overlay-node service update --allow-from\" on a manager");
+        }
+        NodeSetup setup = cluster.find();
+        checkAllocatable(settings.network().subnets(), setup);
+        OverlayNode node = startNode(cluster, setup);
+
+        String name = cluster.awaitNetwork(node, wanted);
+        NetworkReconciler reconciler = open(networks, node, setup, name);
+        OverlayNetwork network = reconciler.find(name).orElseThrow();
+        checkNetwork(node, network, setup);
+        Optional<SwarmAgent> swarm = cluster.follow(node, reconciler);
+        if (swarm.isPresent()) {
+            resources.add(swarm.get()::close);
+        }
+
+        Map<String, String> labels =
+                settings.isGuest() ? cluster.membership().map(SwarmMembership::scopeLabels).orElse(Map.of()) : wanted.labels();
+        var started = new Attachment(
+                node,
+                network,
+                EndpointOptions.DEFAULT.labels(labels),
+                cluster.hasManagers(),
+                wanted.keepsAddress(),
+                settings.isGuest(),
+                progress);
+        resources.add(started);
+        setPolicy(network);
+        Endpoint endpoint = started.attach(wanted.spec());
+        attachment = started;
+        return new Attached(node, network, endpoint, cluster.membership(), swarm);
+    }
+
+    /** Takes the last step on this thread. */
+    public void awaitPeers(Attached attached) throws IOException, InterruptedException {
+        var peers = new PeerSync(attached.node(), settings, progress);
+        peers.awaitPeers();
+        if (attached.network().spec().isEncrypted()) {
+            peers.awaitKeys();
+        }
+        Optional<String> conflict = Objects.requireNonNull(attachment).conflictOf(attached.endpoint());
+        if (conflict.isPresent()) {
+            throw new IOException(conflict.get() + ": start this JVM again, with "
+                    + settings.wording().option("join", "HOST") + " of a running member");
+        }
+    }
+
+    private OverlayNode startNode(Cluster cluster, NodeSetup setup) throws IOException {
+        try {
+            OverlayNode node = cluster.start(setup);
+            resources.add(node::close);
+            return node;
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(settings.file().map(ConfiguredNode::location).orElse("") + e.getMessage(), e);
+        }
+    }
+
+    private NetworkReconciler open(Networks networks, OverlayNode node, NodeSetup setup, String name)
+            throws IOException {
+        var loop = new ReconcileLoop();
+        resources.add(loop::close);
+        NetworkSettings own = settings.network();
+        try {
+            return networks.open(
+                    node, setup, DesiredNetwork.empty(Origin.file(""), own.spec(name), own.options()), loop);
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            if (settings.isGuest()) {
+                throw new BadInput(e);
+            }
+            String message = OneLine.of(e);
+            boolean isKnownAsEncrypted = node.pools().networks().stream()
+                    .anyMatch(each -> each.name().equalsIgnoreCase(name) && each.isEncrypted());
+            boolean isPlaintext = own.isEncrypted() && !isKnownAsEncrypted && message.contains("encrypted");
+            throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
+        }
+    }
+
+    /** Sets the rules of the program's service. Without any, the rules that others have set stay in force. */
+    private void setPolicy(OverlayNetwork network) throws IOException {
+        if (!wanted.policy().isOpen()) {
+            try {
+                network.policies().set(Objects.requireNonNull(wanted.spec().service()), wanted.policy());
+            } catch (IllegalStateException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+    }
+
+    private void checkNetwork(OverlayNode node, OverlayNetwork network, NodeSetup setup) throws IOException {
+        NetworkSpec spec = network.spec();
+        Wording wording = settings.wording();
+        if (settings.network().isEncrypted() && !spec.isEncrypted()) {
+            throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option " + wording.encryptionOption() + " requires it");
+        }
+        if (settings.network().hasMulticast() && !network.options().hasMulticast()) {
+            throw new IOException(
+                    "network \"" + spec.name() + "\" has no multicast, but the option multicast requires it:"
+                            + " add \"multicast: true\" to the network in the configuration file");
+        }
+        if (spec.isEncrypted()
+                && node.keys().isEmpty()
+                && !settings.file().map(ConfiguredNode::hasStaticKeys).orElse(false)) {
+            throw new IOException("network \"" + spec.name() + "\" is encrypted, but this node has no key: add "
+                    + wording.option("key-file", "FILE") + " on all nodes");
+        }
+        List<PoolsStatus.Network> known = node.pools().networks();
+        if (known.stream().noneMatch(each -> each.name().equals(spec.name()) && each.owner().equals(node.name()))) {
+            return;
+        }
+        if (known.size() > 1 && network.peers().count() == 0 && settings.file().isEmpty()) {
+            LOG.warn(
+                    "no other node is in network {}: the cluster's networks are {}",
+                    spec.name(),
+                    known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", ")));
+        }
+        if (wanted.spec().addresses().isEmpty()) {
+            checkAllocatable(spec.subnets(), setup);
+        }
+    }
+
+    /** Rejects subnets in which this node could never allocate an address, however long it waited. */
+    private static void checkAllocatable(List<Cidr> subnets, NodeSetup setup) {
+        IpAddress underlay = setup.config().dataPath();
+        for (Cidr subnet : subnets) {
+            if (underlay != null && subnet.contains(underlay)) {
+                throw new BadInput("subnet " + subnet + " contains this host's address " + underlay
+                        + ": choose a subnet that the hosts do not use");
+            }
+            Optional<Refusal> refusal =
+                    AddressPlan.of(Subnet.parse(subnet.toString())).refusal();
+            if (refusal.isPresent()) {
+                throw new BadInput(refusal.get().message() + ": choose another subnet");
+            }
+        }
+    }
+
+    /** Closes the resource with this member, before all that has been started so far. */
+    public void own(Closeable resource) throws IOException {
+        resources.add(resource);
+    }
+
+    /** Stops new connections to the program's service from reaching it. Existing connections continue. */
+    public void drainService() {
+        Attachment current = attachment;
+        if (current != null) {
+            current.drainService();
+        }
+    }
+
+    /** Leaves the cluster and stops the node. Idempotent. */
+    @Override
+    public void close() throws IOException {
+        resources.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.dunlin.overlay.join;
+
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NodeSetup;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** What a program's node joins: a cluster that has only gossip, or a swarm. The methods are called in this order. */
+public sealed interface Cluster permits GossipCluster, SwarmCluster {
+    /**
+     * Returns a swarm if the settings have a token or the state directory has a membership, and else a cluster without
+     * managers.
+     *
+     * @param resources takes ownership of what the cluster opens
+     */
+    static Cluster of(JoinSettings settings, Progress progress, Resources resources) throws IOException {
+        boolean isSwarm = settings.token().isPresent();
+        if (settings.state().isPresent()) {
+            Path state = settings.state().get();
+            if (Files.exists(state) && !Files.isDirectory(state)) {
+                throw new BadInput("state " + state + " is not a directory");
+            }
+            isSwarm = isSwarm || SwarmMembership.exists(state);
+            if (!isSwarm) {
+                try {
+                    Files.createDirectories(state);
+                } catch (IOException e) {
+                    throw new BadInput("cannot create the state directory " + state + ": " + OneLine.reason(e), e);
+                }
+            }
+        }
+        return isSwarm
+                ? new SwarmCluster(settings, progress, resources)
+                : new GossipCluster(settings, progress, resources);
+    }
+
+    /** Returns whether managers allocate the addresses, and decide on services and access rules. */
+    default boolean hasManagers() {
+        return this instanceof SwarmCluster;
+    }
+
+    /** Blocks until the cluster is reachable, and returns the node's complete configuration. */
+    NodeSetup find() throws IOException, InterruptedException;
+
+    /** Starts the node, without any network. */
+    OverlayNode start(NodeSetup setup) throws IOException;
+
+    /**
+     * Blocks until the node can open its network, and returns the name of that network.
+     *
+     * @throws BadInput if the network cannot be chosen, or the node's token does not allow the endpoint in it
+     */
+    String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException;
+
+    /** Starts to apply the cluster's services to the node's open networks, unless gossip does that. */
+    Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks);
+
+    /** Returns the node's swarm membership, or empty without a swarm. */
+    Optional<SwarmMembership> membership();
+}

@@ -1,0 +1,238 @@
+package io.dunlin.overlay.join;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PoolsConfig;
+import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.seeds.DataPathDiscovery;
+import io.dunlin.overlay.seeds.HostRoutes;
+import io.dunlin.overlay.seeds.SeedSearch;
+import io.dunlin.overlay.seeds.Underlay;
+import io.dunlin.overlay.settings.ConfiguredNode;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NodeSetup;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** A cluster without managers, which the node joins through its seeds or founds. */
+final class GossipCluster implements Cluster {
+    private static final String DEFAULT_NETWORK = "overlay";
+
+    /**
+     * The LAN profile with two shorter intervals. Faster gossip halves the waits for conflicts and for leaving. Members
+     * call a lost seed three times per push/pull interval, which is how they find a restarted first node.
+     */
+    private static final Profile PROFILE = profile(Profile.lan(), Duration.ofMillis(100), Duration.ofSeconds(6));
+
+    /** Programs come and go far more often than hosts, so the addresses of absent ones are reused sooner. */
+    private static final PoolsConfig POOLS = PoolsConfig.DEFAULT
+            .ranges(IpamConfig.defaults().quarantine(Duration.ofSeconds(10)))
+            .patience(Duration.ofSeconds(2))
+            .reclaimAfter(Duration.ofDays(1));
+
+    /** A host route with this prefix, or a shorter one, would exclude the whole default pool. */
+    private static final int POOL_PREFIX = 8;
+
+    /** A node may learn of its peers before it learns of their networks, so a guest asks this many times. */
+    private static final int NETWORK_POLLS = 60;
+
+    private static final long NETWORK_POLL_MILLIS = 50;
+
+    private final JoinSettings settings;
+    private final Progress progress;
+    private final Resources resources;
+
+    private boolean isFirst;
+
+    GossipCluster(JoinSettings settings, Progress progress, Resources resources) {
+        this.settings = settings;
+        this.progress = progress;
+        this.resources = resources;
+    }
+
+    private static Profile profile(Profile base, Duration gossipInterval, Duration pushPullInterval) {
+        return new Profile(
+                base.probeInterval(),
+                base.probeTimeout(),
+                base.indirectChecks(),
+                base.suspicionMult(),
+                base.suspicionMaxTimeoutMult(),
+                base.awarenessMax(),
+                gossipInterval,
+                base.gossipNodes(),
+                base.gossipToTheDead(),
+                pushPullInterval,
+                base.streamTimeout(),
+                base.retransmitMult());
+    }
+
+    @Override
+    public NodeSetup find() throws IOException, InterruptedException {
+        NodeSetup setup = settings.file().isPresent() ? findFrom(settings.file().get()) : findFromSettings();
+        if (settings.state().isEmpty()) {
+            return setup;
+        }
+        Path state = settings.state().get();
+        NodeConfig node = setup.config();
+        return new NodeSetup(
+                node.pools().stateFile() == null ? node.pools(node.pools().stateFile(state.resolve("addresses"))) : node,
+                setup.options().policyFile(state.resolve(node.name() + ".policies")));
+    }
+
+    private NodeSetup findFrom(ConfiguredNode file) throws IOException, InterruptedException {
+        if (!settings.join().isEmpty()) {
+            throw new BadInput("option join cannot be combined with config: set gossip.join in the file");
+        }
+        NodeSetup setup = file.setup();
+        GossipConfig gossip = setup.config().gossip();
+        if (file.needsKey() && gossip != null && gossip.keyRing() == null) {
+            throw new BadInput("the option private needs the cluster's key: set gossip.keyFile in " + file.path());
+        }
+        InetAddress address =
+                Underlay.named(Objects.requireNonNull(setup.config().dataPath()).toString());
+        if (gossip != null) {
+            InetAddress listen = gossip.listen().address().getAddress();
+            InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
+            isFirst = new SeedSearch(gossip, Optional.of(source), setup.options().links(), settings, progress)
+                    .run()
+                    .member()
+                    .isEmpty();
+        }
+        return setup;
+    }
+
+    private NodeSetup findFromSettings() throws IOException, InterruptedException {
+        GossipConfig gossip = gossip();
+        NodeOptions options = settings.tuning().options();
+        Optional<InetAddress> given = settings.address().isPresent()
+                ? Optional.of(Underlay.named(settings.address().get().host()))
+                : Optional.empty();
+
+        SeedSearch.Found found = new SeedSearch(gossip, given, options.links(), settings, progress).run();
+        isFirst = found.member().isEmpty();
+        var seeds = new ArrayList<>(gossip.seeds());
+        found.member().filter(member -> !seeds.contains(member)).ifPresent(member -> seeds.add(0, member));
+        String address = IpAddress.of(found.address()).toString();
+        gossip = gossip.seeds(seeds).listen(new HostPort(address, gossip.listen().port()).toString());
+
+        NodeConfig node = NodeConfig.named(settings.name()).workers(1); // One worker is enough for one endpoint.
+        if (settings.isGuest()) {
+            var discovered = DataPathDiscovery.find(gossip, options.links(), settings.wording(), progress);
+            gossip = discovered.gossip();
+            node = node.port(discovered.dataPathPort());
+        } else {
+            node = node.pools(isFirst && settings.network().subnets().isEmpty() ? avoidingHostRoutes() : POOLS);
+        }
+        return new NodeSetup(settings.tuning().config().apply(node).dataPath(address).gossip(gossip), options);
+    }
+
+    private GossipConfig gossip() throws IOException {
+        int port = settings.address()
+                .map(HostPort::port)
+                .filter(given -> given != 0)
+                .orElse(GossipConfig.DEFAULT_PORT);
+        GossipConfig gossip = GossipConfig.named(settings.name())
+                .listen("0.0.0.0:" + port)
+                .profile(PROFILE)
+                .seeds(settings.join(GossipConfig.DEFAULT_PORT));
+        if (settings.key().isPresent()) {
+            KeyRing keys = settings.key().get().get();
+            resources.add(keys::close);
+            gossip = gossip.encrypted(keys);
+        } else if (settings.network().isEncrypted()) {
+            throw new BadInput(settings.wording().missingKey());
+        }
+        return settings.tuning().gossip().apply(gossip);
+    }
+
+    private static PoolsConfig avoidingHostRoutes() throws IOException {
+        IpamConfig ranges = POOLS.ranges();
+        for (Cidr route : HostRoutes.list().keySet()) {
+            if (route.base().isIpv4() && route.prefix() > POOL_PREFIX) {
+                ranges = ranges.exclude(Subnet.parse(route.toString()));
+            }
+        }
+        return POOLS.ranges(ranges);
+    }
+
+    @Override
+    public OverlayNode start(NodeSetup setup) throws IOException {
+        return OverlayNode.start(setup.config(), setup.options());
+    }
+
+    @Override
+    public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws InterruptedException {
+        if (!isFirst && node.config().gossip() != null) {
+            new PeerSync(node, settings, progress).awaitClusterState();
+        }
+        if (settings.isGuest()) {
+            return existingNetwork(node);
+        }
+        return settings.network().name().orElseGet(() -> {
+            List<String> known = names(node);
+            if (known.size() > 1 && !known.contains(DEFAULT_NETWORK)) {
+                throw new BadInput(settings.wording().severalNetworks(String.join(", ", known)));
+            }
+            return known.size() == 1 ? known.get(0) : DEFAULT_NETWORK;
+        });
+    }
+
+    private String existingNetwork(OverlayNode node) throws InterruptedException {
+        for (int i = 0; names(node).isEmpty() && i < NETWORK_POLLS; i++) {
+            Thread.sleep(NETWORK_POLL_MILLIS);
+        }
+        List<String> known = names(node);
+        if (known.isEmpty()) {
+            throw new BadInput("the cluster has no network yet: create one with \"overlay-node network create\"");
+        }
+        if (settings.network().name().isEmpty() && known.size() > 1) {
+            throw new BadInput(settings.wording().severalNetworks(String.join(", ", known)));
+        }
+        String name = settings.network().name().orElse(known.get(0));
+        if (!known.contains(name)) {
+            throw new BadInput(
+                    "the cluster has no network \"" + name + "\": expected one of " + String.join(", ", known));
+        }
+        if (node.keys().isEmpty()
+                && node.pools().networks().stream().anyMatch(each -> each.name().equals(name) && each.isEncrypted())) {
+            throw new BadInput("network " + name + " is encrypted with static keys: omit "
+                    + settings.wording().option("join") + " and run the command on one of its nodes");
+        }
+        return name;
+    }
+
+    private static List<String> names(OverlayNode node) {
+        return node.pools().networks().stream().map(PoolsStatus.Network::name).toList();
+    }
+
+    @Override
+    public Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<SwarmMembership> membership() {
+        return Optional.empty();
+    }
+}

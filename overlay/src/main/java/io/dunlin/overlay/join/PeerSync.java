@@ -1,0 +1,104 @@
+package io.dunlin.overlay.join;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.KeysStatus;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.Progress;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
+ * allowing gossip a fixed time. One unresponsive peer must not keep a program from starting, so the waits for all peers
+ * are bounded.
+ */
+public final class PeerSync {
+    private static final PrintableLog LOG = PrintableLog.of(PeerSync.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The time to wait for the last peer. Gossip suspects a peer that was killed within about this time. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The time to wait for the keys of the last peer, in which gossip declares a killed peer dead. */
+    private static final Duration KEY_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The time after which a guest, whose start has no time limit, continues without what it is waiting for. */
+    private static final Duration GUEST_TIMEOUT = Duration.ofSeconds(20);
+
+    private final OverlayNode node;
+    private final JoinSettings settings;
+    private final Progress progress;
+
+    public PeerSync(OverlayNode node, JoinSettings settings, Progress progress) {
+        this.node = node;
+        this.settings = settings;
+        this.progress = progress;
+    }
+
+    /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
+    void awaitClusterState() throws InterruptedException {
+        progress.blockedBy("the cluster responds over TCP, but has not sent its state: either a member is paused or"
+                + " overloaded, or UDP is blocked on the gossip port (allow it in both directions)");
+        long begin = System.nanoTime();
+        while (!node.peers().synchronize().containsValue(true) && !givesUp(begin)) {
+            if (hasPassed(begin, PEER_TIMEOUT) && !node.peers().all().isEmpty()) {
+                break; // The state of a busy cluster may never be equal on two nodes at the same moment.
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        progress.advance();
+    }
+
+    /** Waits until the node has the state of its swarm's gossip. */
+    void awaitSwarmState() throws InterruptedException {
+        progress.blockedBy("no node of the swarm responds to gossip");
+        if (settings.state().isEmpty()) {
+            // A temporary node has just reached a manager, so it has a peer. The result is checked after the attach.
+            var _ = PeerConfirmation.of(node).await(PeerConfirmation.JOIN_TIMEOUT);
+        }
+        long begin = System.nanoTime();
+        while (!node.waitsFor().isEmpty() && !givesUp(begin)) {
+            node.peers().synchronize();
+            Thread.sleep(POLL_INTERVAL.multipliedBy(2));
+        }
+        progress.advance();
+    }
+
+    /** Waits until the live peers have this node's announcements, and it has theirs. */
+    public void awaitPeers() throws InterruptedException {
+        if (!PeerConfirmation.of(node).await(Duration.ZERO)) {
+            LOG.info(settings.log(), "starting without a confirmation from all peers");
+        }
+    }
+
+    /** Waits until the node has agreed on keys with each live peer. */
+    public void awaitKeys() throws InterruptedException {
+        long begin = System.nanoTime();
+        while (node.keys().isPresent()) {
+            KeysStatus keys = node.keys().get();
+            List<PeerStatus> live = node.peers().all().stream()
+                    .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
+                    .toList();
+            if (keys.epoch() != 0 && keys.peers() >= live.size()) {
+                break;
+            }
+            if ((keys.epoch() != 0 && keys.peers() > 0 && hasPassed(begin, KEY_TIMEOUT)) || givesUp(begin)) {
+                LOG.warn(settings.log(), "starting without " + String.join(" and ", node.waitsFor()));
+                break;
+            }
+            progress.blockedBy("the nodes have not agreed on the keys of the encrypted network");
+            Thread.sleep(POLL_INTERVAL);
+        }
+        progress.advance();
+    }
+
+    private boolean givesUp(long begin) {
+        return settings.isGuest() && hasPassed(begin, GUEST_TIMEOUT);
+    }
+
+    private static boolean hasPassed(long begin, Duration time) {
+        return System.nanoTime() - begin >= time.toNanos();
+    }
+}

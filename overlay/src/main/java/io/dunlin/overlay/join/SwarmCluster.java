@@ -1,0 +1,244 @@
+package io.dunlin.overlay.join;
+
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.seeds.Underlay;
+import io.dunlin.overlay.settings.ConfiguredNode;
+import io.dunlin.overlay.settings.EndpointSettings;
+import io.dunlin.overlay.settings.JoinRefusedException;
+import io.dunlin.overlay.settings.JoinSettings;
+import io.dunlin.overlay.settings.NodeSetup;
+import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.SwarmConfig;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmJoin;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A swarm, which the node joins as a worker that runs no tasks and publishes no ports. With a state directory, it stays a
+ * member when it exits. Without one, it is a temporary node.
+ */
+final class SwarmCluster implements Cluster {
+    private static final PrintableLog LOG = PrintableLog.of(SwarmCluster.class);
+    private static final String CREATE_NETWORK =
+            "create one on a manager with \"overlay-node network create --attachable NAME\"";
+
+    private final JoinSettings settings;
+    private final Optional<Path> directory;
+    private final Optional<NodeSetup> file;
+    private final Progress progress;
+    private final Resources resources;
+
+    private volatile @Nullable SwarmMembership membership;
+
+    SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
+        this.settings = settings;
+        this.directory = settings.state();
+        this.file = settings.file().map(ConfiguredNode::setup);
+        this.progress = progress;
+        this.resources = resources;
+    }
+
+    @Override
+    public NodeSetup find() throws IOException, InterruptedException {
+        if (settings.key().isPresent() || !settings.network().subnets().isEmpty()) {
+            throw new BadInput(directory.orElseThrow()
+                    + " belongs to a member of a swarm, whose managers decide on keys and subnets: remove "
+                    + settings.wording().option("key-file") + " and subnet, or choose another state directory");
+        }
+        SwarmMembership opened = directory.isPresent() && SwarmMembership.exists(directory.get()) ? resume() : join();
+        resources.add(opened);
+        membership = opened;
+        progress.advance();
+        progress.blockedBy("no manager of the swarm has sent this node its configuration");
+        opened.awaitLostAssignments();
+        opened.activate();
+        progress.advance();
+        if (opened.status().isManager()) {
+            LOG.warn(
+                    "this JVM is a manager, so the swarm's quorum depends on it: demote it, and use the worker token in future");
+        }
+        if (file.isPresent()) {
+            return file.get();
+        }
+        NodeConfig node = NodeConfig.named(settings.name()).workers(1).port(opened.dataPathPort());
+        return new NodeSetup(
+                settings.tuning().config().apply(node).dataPath(address(opened.status().managers())), options());
+    }
+
+    private NodeOptions options() {
+        return file.map(NodeSetup::options).orElse(settings.tuning().options());
+    }
+
+    private SwarmMembership resume() throws IOException {
+        SwarmMembership resumed = SwarmMembership.resume(memberSettings());
+        List<HostPort> managers = settings.join(SwarmConfig.MANAGER_PORT);
+        if (!managers.isEmpty()) {
+            try {
+                resumed.findManagers(resolve(managers));
+            } catch (IOException e) {
+                LOG.warn("using the managers that {} lists, not {}: {}", directory.orElseThrow(), managers, OneLine.of(e));
+            }
+        }
+        return resumed;
+    }
+
+    private SwarmMembership join() throws IOException, InterruptedException {
+        var join = new SwarmJoin(settings.token().orElseThrow().get());
+        List<HostPort> managers = settings.join(SwarmConfig.MANAGER_PORT);
+        if (managers.isEmpty()) {
+            throw new BadInput("joining a swarm needs the address of a manager: add "
+                    + settings.wording().option("join", "HOST[:PORT]"));
+        }
+        progress.blockedBy("the request to join the swarm at " + managers + " has not been answered yet");
+        while (true) {
+            try {
+                return join.attempt(memberSettings(), resolve(managers));
+            } catch (IOException e) {
+                retryAfter(e);
+            }
+        }
+    }
+
+    /** Sleeps until a request to the managers is due again, or throws if another attempt would fail too. */
+    private void retryAfter(IOException failure) throws IOException, InterruptedException {
+        if (SwarmJoin.isLocalFailure(failure)) {
+            throw failure;
+        }
+        if (SwarmJoin.isRejection(failure)) {
+            throw new JoinRefusedException("cannot join the swarm: " + OneLine.of(failure), failure);
+        }
+        progress.retryAfter(settings.wording().swarmUnreachable(OneLine.of(failure)));
+    }
+
+    private SwarmMembership.Settings memberSettings() throws IOException {
+        String address = address(settings.join(SwarmConfig.MANAGER_PORT));
+        return new SwarmMembership.Settings(
+                settings.name(),
+                directory.orElse(null),
+                new HostPort(address, SwarmConfig.MANAGER_PORT),
+                address,
+                settings.log(),
+                options().links());
+    }
+
+    private static List<InetSocketAddress> resolve(List<HostPort> managers) {
+        return managers.stream()
+                .map(each -> new InetSocketAddress(each.host(), each.port()))
+                .toList();
+    }
+
+    private String address(List<HostPort> managers) throws IOException {
+        if (file.isPresent()) {
+            return String.valueOf(file.get().config().dataPath());
+        }
+        if (settings.address().isPresent()) {
+            return IpAddress.of(Underlay.named(settings.address().get().host())).toString();
+        }
+        Optional<InetAddress> routed = resolve(managers).stream()
+                .filter(manager -> !manager.isUnresolved())
+                .flatMap(manager -> Underlay.sourceFor(manager.getAddress()).stream())
+                .findFirst();
+        return IpAddress.of(routed.isPresent() ? routed.get() : Underlay.automatic())
+                .toString();
+    }
+
+    private SwarmMembership member() {
+        return Objects.requireNonNull(membership, "the swarm has not been found yet");
+    }
+
+    @Override
+    public OverlayNode start(NodeSetup setup) throws IOException {
+        return member().startNode(
+                        setup.config(), setup.options(), String.valueOf(setup.options().reachedAt(setup.config())));
+    }
+
+    @Override
+    public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException {
+        progress.blockedBy("no manager of the swarm responds");
+        String network =
+                settings.network().name().isPresent() ? settings.network().name().get() : onlyAttachableNetwork();
+        Optional<String> refusal = member().scopeRefusal(
+                        network, Stream.ofNullable(endpoint.spec().service()).toList(), endpoint.labels());
+        if (refusal.isPresent()) {
+            throw new BadInput(refusal.get());
+        }
+        if (settings.isGuest()) {
+            network = requireAttachable(network);
+        }
+        while (!member().hasNetwork(network)) {
+            String error = member().status().error();
+            progress.retryAfter(
+                    error.isEmpty()
+                            ? "the swarm has no network \"" + network
+                                    + "\": run \"overlay-node network create --attachable " + network
+                                    + "\" on a manager"
+                            : "cannot reach the swarm's managers: " + error);
+        }
+        progress.advance();
+        new PeerSync(node, settings, progress).awaitSwarmState();
+        return network;
+    }
+
+    private List<String> attachableNetworks() throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return member().attachableNetworks();
+            } catch (IOException e) {
+                retryAfter(e);
+            }
+        }
+    }
+
+    private String onlyAttachableNetwork() throws IOException, InterruptedException {
+        List<String> attachable = attachableNetworks();
+        if (attachable.size() != 1) {
+            throw new BadInput(
+                    attachable.isEmpty()
+                            ? "the swarm has no attachable network: " + CREATE_NETWORK
+                            : "the swarm has several attachable networks, choose one with "
+                                    + settings.wording().option("network") + ": " + String.join(", ", attachable));
+        }
+        return attachable.get(0);
+    }
+
+    /** Returns the name of an attachable network as the swarm spells it. */
+    private String requireAttachable(String network) throws IOException, InterruptedException {
+        List<String> attachable = attachableNetworks();
+        return attachable.stream()
+                .filter(network::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new BadInput((member().hasNetwork(network)
+                                ? "network " + network + " is not attachable, so only the swarm's tasks can use it: "
+                                : "the swarm has no network \"" + network + "\": ")
+                        + (attachable.isEmpty() ? CREATE_NETWORK : "expected one of " + String.join(", ", attachable))));
+    }
+
+    @Override
+    public Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks) {
+        return Optional.of(member().startAgent(
+                        node, networks, new SwarmAgent.Settings(List.of(), false, DefaultListener.of(node.name()))));
+    }
+
+    @Override
+    public Optional<SwarmMembership> membership() {
+        return Optional.of(member());
+    }
+}

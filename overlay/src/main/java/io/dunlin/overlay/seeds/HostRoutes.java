@@ -1,0 +1,67 @@
+package io.dunlin.overlay.seeds;
+
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Lists the destinations that the host has specific routes to. An overlay subnet would hide them from the JVM. */
+public final class HostRoutes {
+    private static final Path IPV4_ROUTES = Path.of("/proc/net/route");
+
+    /** Shorter prefixes stand for a default route, such as the two halves of the address space that a VPN installs. */
+    private static final int MIN_PREFIX = 8;
+
+    private static final int DESTINATION_COLUMN = 1;
+    private static final int MASK_COLUMN = 7;
+
+    private HostRoutes() {}
+
+    /** Returns the subnets of the interfaces and, on Linux, the IPv4 routes, each with the name of its interface. */
+    public static Map<Cidr, String> list() throws IOException {
+        var routes = new LinkedHashMap<Cidr, String>();
+        for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+            for (InterfaceAddress each : device.getInterfaceAddresses()) {
+                int bits = each.getAddress() instanceof Inet4Address ? 32 : 128;
+                if (each.getNetworkPrefixLength() >= MIN_PREFIX && each.getNetworkPrefixLength() <= bits) {
+                    routes.put(
+                            subnet(IpAddress.of(each.getAddress()), each.getNetworkPrefixLength()), device.getName());
+                }
+            }
+        }
+        if (Files.isReadable(IPV4_ROUTES)) {
+            for (String line : Files.readAllLines(IPV4_ROUTES, StandardCharsets.ISO_8859_1)) {
+                String[] columns = line.split("\t", -1);
+                if (columns.length > MASK_COLUMN && !columns[0].equals("Iface")) {
+                    int prefix = Integer.bitCount(address(columns[MASK_COLUMN]));
+                    if (prefix >= MIN_PREFIX) {
+                        routes.put(subnet(IpAddress.ofIpv4(address(columns[DESTINATION_COLUMN])), prefix), columns[0]);
+                    }
+                }
+            }
+        }
+        return routes;
+    }
+
+    /** The kernel prints an address as a hexadecimal number in the machine's byte order. */
+    private static int address(String hex) {
+        int bits = Integer.parseUnsignedInt(hex.strip(), 16);
+        return ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN) ? Integer.reverseBytes(bits) : bits;
+    }
+
+    private static Cidr subnet(IpAddress address, int prefix) {
+        int hostBits = address.bits() - prefix;
+        long high = hostBits <= Long.SIZE ? address.high() : address.high() & -1L << hostBits - Long.SIZE;
+        long low = hostBits >= Long.SIZE ? 0 : address.low() & -1L << hostBits;
+        return new Cidr(new IpAddress(high, low), prefix);
+    }
+}

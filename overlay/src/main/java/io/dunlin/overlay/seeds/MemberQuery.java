@@ -1,0 +1,139 @@
+package io.dunlin.overlay.seeds;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.gossip.wire.Message;
+import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.StreamFramer;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Asks a gossip member questions without joining its cluster. A node that joined under a name in use would overwrite
+ * the announcements of the rightful owner, so the name is checked this way first. Thread-safe.
+ */
+final class MemberQuery {
+    /** Long enough for one retransmission of the SYN. */
+    private static final int CONNECT_MILLIS = 1500;
+
+    private static final int READ_MILLIS = 5000;
+    private static final int FIRST_BUFFER = 4096;
+
+    private final GossipConfig config;
+    private final Optional<InetAddress> source;
+
+    /** The outcome of asking for the member list. */
+    sealed interface Answer {
+        /** The member at {@code seed} has sent its list to this host's address {@code source}. */
+        record Members(InetSocketAddress seed, InetAddress source, List<Message.NodeState> all) implements Answer {}
+
+        /** A member has refused this node's key or label. */
+        record Refused() implements Answer {}
+
+        /**
+         * Something accepts connections, but has sent no list. It may be a member that has another key and cannot say so,
+         * one that is paused, a proxy in front of one that is still starting, or another program.
+         */
+        record Silent() implements Answer {}
+
+        /** A member accepts this node's key on a link, through its TLS port or a proxy. It has sent no list. */
+        record Linked(HostPort seed, InetAddress source) implements Answer {}
+
+        /** A member of a swarm listens at the address. */
+        record Swarm() implements Answer {}
+
+        record Unreachable(String reason) implements Answer {}
+    }
+
+    /**
+     * Prepares to ask with the cluster's key and label.
+     *
+     * @param source the local address to connect from, or empty to let the routing table decide
+     */
+    MemberQuery(GossipConfig config, Optional<InetAddress> source) {
+        this.config = config;
+        this.source = source;
+    }
+
+    /** Requests the member list with a push/pull exchange in which this side has no members. */
+    Answer members(InetSocketAddress seed) {
+        try (Socket socket = connect(seed)) {
+            try {
+                return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY))
+                                instanceof Message.PushPull state
+                        ? new Answer.Members(seed, socket.getLocalAddress(), state.nodes())
+                        : new Answer.Silent();
+            } catch (IOException | ProtocolException _) {
+                return new Answer.Silent();
+            }
+        } catch (IOException e) {
+            return new Answer.Unreachable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns whether the member responds at its address. A process with another name ignores the ping. */
+    boolean isRunning(Message.NodeState member) {
+        if (StandInAddress.is(IpAddress.of(member.address().getAddress()).high())) {
+            return member.state() == Message.State.ALIVE; // It cannot be dialed, so only the other members can tell.
+        }
+        try (Socket socket = connect(member.address())) {
+            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN)) instanceof Message.Ack;
+        } catch (IOException | ProtocolException _) {
+            return false;
+        }
+    }
+
+    private Socket connect(InetSocketAddress address) throws IOException {
+        var socket = new Socket(Proxy.NO_PROXY);
+        try {
+            if (source.isPresent()) {
+                socket.bind(new InetSocketAddress(source.get(), 0));
+            }
+            socket.connect(address, CONNECT_MILLIS);
+            socket.setSoTimeout(READ_MILLIS);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private Message call(Socket socket, Message request) throws IOException, ProtocolException {
+        StreamCodec codec = new StreamCodec(config.label(), config.keyRing(), false, new SecureRandom())
+                .withHeap(Runtime.getRuntime().maxMemory());
+        socket.getOutputStream().write(codec.encode(request));
+        InputStream in = socket.getInputStream();
+        StreamFramer framer = codec.newFramer();
+        var buffer = new byte[FIRST_BUFFER];
+        int filled = 0;
+        int length = StreamFramer.INCOMPLETE;
+        while (length == StreamFramer.INCOMPLETE && filled < StreamCodec.MAX_WRAPPED) {
+            if (filled == buffer.length) {
+                buffer = Arrays.copyOf(buffer, 2 * filled);
+            }
+            int read = in.read(buffer, filled, buffer.length - filled);
+            if (read < 0) {
+                break;
+            }
+            filled += read;
+            length = framer.messageLength(buffer, filled);
+        }
+        if (length < 0) {
+            throw new EOFException("no complete response");
+        }
+        return codec.decodeReply(Arrays.copyOf(buffer, length));
+    }
+}

@@ -1,0 +1,17 @@
+package io.dunlin.overlay.settings;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import java.util.function.UnaryOperator;
+
+/**
+ * Changes to the configuration that is derived from the other settings.
+ *
+ * @param config changes the node's configuration, before the address and the gossip settings are added
+ * @param gossip changes the gossip settings of a cluster without managers
+ */
+public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipConfig> gossip, NodeOptions options) {
+    public static final NodeTuning NONE =
+            new NodeTuning(UnaryOperator.identity(), UnaryOperator.identity(), NodeOptions.DEFAULT);
+}

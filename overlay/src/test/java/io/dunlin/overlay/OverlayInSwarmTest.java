@@ -1,0 +1,114 @@
+package io.dunlin.overlay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.dunlin.node.LinkOptions;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.SwarmConfig;
+import io.dunlin.swarm.SwarmMember;
+import io.dunlin.swarm.SwarmNetworkSpec;
+import io.dunlin.swarm.SwarmNode;
+import io.dunlin.swarm.SwarmRole;
+import io.dunlin.swarm.SwarmTokenSpec;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests programs that join a swarm, on loopback addresses. */
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+class OverlayInSwarmTest {
+    private static final String MANAGER = "127.0.121.1";
+    private static final NodeOptions NO_PROXY = NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy());
+
+    @TempDir
+    private Path directory;
+
+    private SwarmNode manager;
+    private Swarm swarm;
+
+    @BeforeEach
+    void startSwarm() throws IOException {
+        NodeConfig node = NodeConfig.named("manager").dataPath(MANAGER).port(14_789);
+        manager = SwarmNode.init(
+                SwarmConfig.of(node, directory.resolve("manager")).listen(MANAGER).options(NO_PROXY));
+        swarm = manager.swarm();
+        swarm.createNetwork(SwarmNetworkSpec.named("backend").encrypted());
+    }
+
+    @AfterEach
+    void stopSwarm() throws IOException {
+        manager.close();
+    }
+
+    private static Overlay.Builder program(String name, int host) {
+        return Overlay.named(name)
+                .address("127.0.121." + host)
+                .join(MANAGER)
+                .timeout(Duration.ofDays(1))
+                .nodeOptions(NO_PROXY);
+    }
+
+    private String scopedToken() throws IOException {
+        return swarm.createToken(SwarmTokenSpec.named("ci").network("backend")).secret().orElseThrow();
+    }
+
+    @Test
+    void aTemporaryNodeCallsAMemberThatResumesFromItsState() throws IOException {
+        Overlay.Builder member = program("web", 2).network("backend").state(directory.resolve("web"));
+        InetAddress address;
+        try (Overlay first = member.token(manager.joinToken(SwarmRole.WORKER)).start()) {
+            address = first.address();
+        }
+        manager.rotateJoinToken(SwarmRole.WORKER);
+
+        try (Overlay web = member.start();
+                ServerSocket listener = web.serverSocketFactory().createServerSocket(80);
+                Overlay app = program("app", 3).token(scopedToken()).start();
+                Socket _ = app.socketFactory().createSocket("web", 80);
+                Socket accepted = listener.accept()) {
+            assertThat(web.address()).isEqualTo(address);
+            assertThat(web.caller(accepted).orElseThrow().endpoint()).isEqualTo("app");
+        }
+        assertThat(swarm.members()).extracting(SwarmMember::name).containsExactlyInAnyOrder("manager", "web");
+    }
+
+    @Test
+    void aRefusedTokenFailsWithoutWaiting() throws IOException {
+        String revoked = scopedToken();
+        swarm.revokeToken("ci");
+
+        assertThatIOException()
+                .isThrownBy(() -> program("app", 2).token(revoked).start())
+                .withMessageContaining("has expired or has been revoked")
+                .withMessageNotContaining(revoked);
+    }
+
+    @Test
+    void aStartThatFailsAfterTheJoinLeavesTheSwarm() throws IOException {
+        swarm.createNetwork(SwarmNetworkSpec.named("plain"));
+        String worker = manager.joinToken(SwarmRole.WORKER);
+        String scoped = scopedToken();
+
+        assertThatIOException()
+                .isThrownBy(() -> program("app", 2).network("plain").token(worker).start())
+                .withMessageContainingAll("network \"plain\"", "allowPlaintext()");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> program("app", 2).service("web").token(scoped).start())
+                .withMessageContaining("web");
+        assertThat(swarm.members()).hasSize(1);
+    }
+}

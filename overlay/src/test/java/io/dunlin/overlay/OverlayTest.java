@@ -1,0 +1,234 @@
+package io.dunlin.overlay;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.Caller;
+import io.dunlin.node.LinkOptions;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests programs in a cluster without managers, on loopback addresses. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class OverlayTest {
+    private static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+    private static final Duration FOREVER = Duration.ofDays(1);
+
+    private static String host(int number) {
+        return "127.0.120." + number;
+    }
+
+    private static Overlay.Builder keyless(String name, int host) {
+        return Overlay.named(name)
+                .address(host(host))
+                .nodeOptions(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
+    }
+
+    private static Overlay.Builder program(String name, int host) {
+        return keyless(name, host).key(KEY);
+    }
+
+    /** Fails unless the default ports of the host are free. */
+    private static void assertNothingRunsOn(int host) throws IOException {
+        new DatagramSocket(new InetSocketAddress(host(host), NodeConfig.VXLAN_PORT)).close();
+        new DatagramSocket(new InetSocketAddress(host(host), GossipConfig.DEFAULT_PORT)).close();
+    }
+
+    @Test
+    void aProgramCallsAnotherByNameAsSoonAsItHasStarted() throws IOException {
+        try (Overlay web = program("web", 1).start();
+                ServerSocket listener = web.serverSocketFactory().createServerSocket(80);
+                Overlay app = program("app", 2).label("team", "ops").join(web.joinAddress()).start();
+                Socket client = app.socketFactory().createSocket()) {
+            client.connect(InetSocketAddress.createUnresolved("web", 80));
+            try (Socket accepted = listener.accept()) {
+                client.getOutputStream().write(42);
+                assertThat(accepted.getInputStream().read()).isEqualTo(42);
+                Caller caller = web.caller(accepted).orElseThrow();
+                assertThat(caller.endpoint()).isEqualTo("app");
+                assertThat(caller.labels()).containsEntry("team", "ops");
+                assertThat(caller.isEncrypted()).isTrue();
+            }
+
+            assertThat(web.resolve("app")).containsExactly(app.address());
+            assertThat(app.resolve("APP.overlay")).containsExactly(app.address());
+            assertThat(app.resolve(web.address().getHostAddress())).containsExactly(web.address());
+            assertThatThrownBy(() -> app.resolve("db"))
+                    .isInstanceOf(UnknownHostException.class)
+                    .hasMessage("db: no running endpoint or service in network overlay has this name");
+            try (SocketChannel channel = app.selectorProvider().openSocketChannel()) {
+                channel.connect(new InetSocketAddress(app.resolve("web").get(0), 80));
+                listener.accept().close();
+            }
+        }
+        assertNothingRunsOn(1);
+        assertNothingRunsOn(2);
+    }
+
+    @Test
+    void socketsAndChannelsNeverUseTheHostsNetwork() throws IOException {
+        try (Overlay web = program("web", 1).start();
+                var onHost = ServerSocketChannel.open().bind(new InetSocketAddress(host(1), 0));
+                Socket socket = web.socketFactory().createSocket();
+                SocketChannel channel = web.selectorProvider().openSocketChannel();
+                ServerSocketChannel listener = web.selectorProvider().openServerSocketChannel()) {
+            SocketAddress hostPort = onHost.getLocalAddress();
+            assertThatThrownBy(() -> socket.connect(hostPort)).isInstanceOf(SocketException.class);
+            assertThatThrownBy(() -> channel.connect(hostPort)).isInstanceOf(SocketException.class);
+            onHost.configureBlocking(false);
+            assertThat(onHost.accept()).isNull();
+
+            // The port would be in use if the listener were on the host.
+            listener.bind(new InetSocketAddress(onHost.socket().getLocalPort()));
+        }
+    }
+
+    @Test
+    void aSocketOfTheHostHasNoCallerWhateverItsRemoteAddress() throws IOException {
+        try (Overlay web = program("web", 1).start();
+                Socket onHost = new Socket() {
+                    @Override
+                    public SocketAddress getRemoteSocketAddress() {
+                        return new InetSocketAddress(web.address(), 1);
+                    }
+                }) {
+            assertThat(web.caller(onHost.getRemoteSocketAddress())).isPresent();
+            assertThat(web.caller(onHost)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theRulesOfAServiceAdmitOnlyItsClients() throws IOException {
+        try (Overlay db = program("db1", 1).service("db").allowFrom("api:5432").start();
+                ServerSocket listener = db.serverSocketFactory().createServerSocket(5432);
+                Overlay api = program("api1", 2).service("api").join(db.joinAddress()).start();
+                Overlay other = program("other", 3).join(db.joinAddress()).start();
+                Socket _ = api.socketFactory().createSocket("db", 5432);
+                Socket accepted = listener.accept()) {
+            assertThat(db.caller(accepted).orElseThrow().services()).containsExactly("api");
+            assertThatThrownBy(() -> other.socketFactory().createSocket("db", 5432))
+                    .isInstanceOf(SocketException.class);
+        }
+    }
+
+    @Test
+    void aKeyIsRequiredUnlessPlaintextIsAllowed() throws IOException {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> keyless("web", 1).start())
+                .withMessageContainingAll("keyFile(FILE)", "allowPlaintext()");
+        try (Overlay open = keyless("web", 1).allowPlaintext().start()) {
+            assertThat(open.network().spec().isEncrypted()).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anUnencryptedNetworkIsRefusedAndTheFailedStartLeavesNothingBehind() throws IOException {
+        try (Overlay plain = program("plain", 1).allowPlaintext().start()) {
+            assertThatIOException()
+                    .isThrownBy(() -> program("web", 2).join(plain.joinAddress()).timeout(FOREVER).start())
+                    .withMessageContainingAll("not encrypted", "allowPlaintext()");
+
+            assertNothingRunsOn(2);
+            await(() -> plain.node().peers().all().isEmpty());
+        }
+    }
+
+    @Test
+    void aRefusedKeyFailsWithoutWaiting() throws IOException {
+        try (Overlay web = program("web", 1).start()) {
+            assertThatIOException()
+                    .isThrownBy(() -> keyless("app", 2).key(new byte[32]).join(web.joinAddress()).timeout(FOREVER).start())
+                    .withMessageContaining("give all nodes the same keyFile");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSeedThatAcceptsConnectionsButIsNoMemberYetIsAwaited() throws Exception {
+        var starting = new FutureTask<>(() -> program("app", 2).join(host(1)).start());
+        try (var proxy = new ServerSocket(GossipConfig.DEFAULT_PORT, 1, InetAddress.getByName(host(1)))) {
+            new Thread(starting).start();
+            for (int i = 0; i < 8; i++) { // More connections than two attempts make.
+                proxy.accept().close();
+            }
+        }
+        try (Overlay web = program("web", 1).start();
+                Overlay app = starting.get()) {
+            assertThat(app.resolve("web")).containsExactly(web.address());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anUnreachableClusterFailsAfterTheTimeout() {
+        assertThatIOException()
+                .isThrownBy(() -> program("app", 2).join(host(9)).timeout(Duration.ZERO).start())
+                .withMessageContainingAll("cannot reach the cluster at " + host(9), "the option timeout");
+        assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName).doesNotContain("dunlin-start-app");
+    }
+
+    @Test
+    void anInterruptEndsTheStart() {
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> program("app", 2).join(host(9)).timeout(FOREVER).start())
+                .isInstanceOf(InterruptedIOException.class);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aStateDirectoryKeepsTheAddress(@TempDir Path state) throws IOException {
+        Overlay.Builder web = program("web", 1).subnet("10.7.0.0/24").state(state);
+        InetAddress before;
+        try (Overlay first = web.start()) {
+            before = first.address();
+        }
+        try (Overlay second = web.start()) {
+            assertThat(second.address()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void wrongSettingsNameTheirRemedy(@TempDir Path directory) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> keyless("web", 1).keyFile(directory.resolve("missing")).start())
+                .withMessageContaining("overlay-node keys create");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> program("web", 1).allowFrom("api").start())
+                .withMessageContaining("add service(NAME)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> program("web", 1).tokenFile(directory).start())
+                .withMessageContaining("a token cannot be combined with a key");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Overlay.named("web").key(new byte[5]))
+                .withMessageContaining("expected 16, 24 or 32");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Overlay.named("web").join("http://host1"))
+                .withMessageContaining("not a URL");
+    }
+}

@@ -1,0 +1,37 @@
+package io.dunlin.overlay.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PeerConfirmationTest {
+    private Duration now = Duration.ZERO;
+
+    private boolean await(Duration firstPeerTimeout, PeerConfirmation.Round round) throws InterruptedException {
+        return new PeerConfirmation(round, () -> now.toNanos(), time -> now = now.plus(time)).await(firstPeerTimeout);
+    }
+
+    @Test
+    void waitsForASlowJoinAndThenForThePeersState() throws InterruptedException {
+        assertThat(await(
+                        Duration.ofSeconds(10),
+                        () -> now.toSeconds() < 4 ? Map.of() : Map.of("a", now.toSeconds() >= 6)))
+                .isTrue();
+        assertThat(now).hasSeconds(6);
+    }
+
+    @Test
+    void givesUpOnAPeerThatNeverConfirms() throws InterruptedException {
+        assertThat(await(Duration.ofSeconds(10), () -> Map.of("a", true, "b", false)))
+                .isFalse();
+        assertThat(now).hasSeconds(3);
+    }
+
+    @Test
+    void theOnlyNodeDoesNotWait() throws InterruptedException {
+        assertThat(await(Duration.ZERO, Map::of)).isTrue();
+        assertThat(now).isZero();
+    }
+}

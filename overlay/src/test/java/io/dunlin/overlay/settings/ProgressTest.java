@@ -1,0 +1,68 @@
+package io.dunlin.overlay.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ProgressTest {
+    private final List<String> lines = new ArrayList<>();
+    private long nanos;
+    private final Progress progress = new Progress(Optional.of(Duration.ofSeconds(30)), new Plain(), () -> nanos, lines::add);
+
+    private static final class Plain implements Wording {
+        @Override
+        public String option(String name) {
+            return name;
+        }
+
+        @Override
+        public String option(String name, String value) {
+            return name + "=" + value;
+        }
+    }
+
+    @Test
+    void aLastingObstacleIsReportedOnceAndThenFatal() throws IOException {
+        progress.blockedBy("no answer");
+        checkAt(1);
+        assertThat(lines).isEmpty();
+        checkAt(3);
+        checkAt(29);
+
+        assertThat(lines).containsExactly("waiting up to 30 s: no answer");
+        assertThatIOException().isThrownBy(() -> checkAt(30)).withMessageStartingWith("no answer (gave up after 30 s");
+    }
+
+    @Test
+    void aSlowStartThatAdvancesDoesNotFail() throws IOException {
+        progress.blockedBy("no answer");
+        progress.advance();
+        checkAt(40);
+        progress.blockedBy("no address");
+        checkAt(41);
+
+        assertThat(lines).isEmpty();
+    }
+
+    @Test
+    void withoutALimitAnObstacleIsOnlyReported() throws IOException {
+        var unlimited = new Progress(Optional.empty(), new Plain(), () -> nanos, lines::add);
+        unlimited.blockedBy("no answer");
+        nanos = TimeUnit.DAYS.toNanos(1);
+        unlimited.check();
+
+        assertThat(lines).containsExactly("no answer");
+    }
+
+    private void checkAt(int seconds) throws IOException {
+        nanos = TimeUnit.SECONDS.toNanos(seconds);
+        progress.check();
+    }
+}
