@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the programs of {@code README.md} and {@code docs/tutorial-embed.md} with the commands that those pages give,
  * and compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
+ * They run on the JDK that the system property {@code examples.java.home} names, or else on the test's own.
  */
 @Tag("slow")
 class ExampleProgramsTest {
@@ -63,6 +64,15 @@ class ExampleProgramsTest {
     }
 
     @Test
+    void readmeExampleIsShort() {
+        String program = Page.read("README.md").blocks("java").getFirst().code();
+
+        assertThat(program.lines()).hasSizeLessThanOrEqualTo(12);
+        assertThat(program.lines().filter(line -> line.contains("io.dunlin")))
+                .containsExactly("import io.dunlin.overlay.Overlay;");
+    }
+
+    @Test
     void tutorialProgramsPrintWhatThePageShows() throws IOException {
         runPrograms(Page.read("docs/tutorial-embed.md"));
     }
@@ -92,7 +102,9 @@ class ExampleProgramsTest {
         if (System.getProperty("user.name").equals("root")) {
             all.addAll(OrdinaryUser.prefix());
         }
-        String path = Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH");
+        Path java = Path.of(System.getProperty("examples.java.home", System.getProperty("java.home")), "bin", "java");
+        assertThat(java).isExecutable();
+        String path = java.getParent() + File.pathSeparator + System.getenv("PATH");
         all.addAll(List.of("env", "--chdir=" + checkout(), "PATH=" + path, "sh", "-c", command));
         return all;
     }
