@@ -28,11 +28,16 @@ public final class AuthorizeByService {
     public static void main(String[] arguments) throws IOException {
         var key = new byte[32];
         new SecureRandom().nextBytes(key);
-        try (Overlay orders = Overlay.named("orders").key(key).address("127.0.0.1").start();
+        try (Overlay orders =
+                        Overlay.named("orders").key(key).address("127.0.0.1").start();
                 ServerSocket listener = orders.serverSocketFactory().createServerSocket(80)) {
             Thread.startVirtualThread(() -> serve(orders, listener));
             for (String service : List.of("api", "batch")) {
-                try (Overlay client = Overlay.named(service + ".1").service(service).key(key).join(orders.joinAddress()).start()) {
+                try (Overlay client = Overlay.named(service + ".1")
+                        .service(service)
+                        .key(key)
+                        .join(orders.joinAddress())
+                        .start()) {
                     call(client);
                 }
             }

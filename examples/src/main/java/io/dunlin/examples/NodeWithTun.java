@@ -26,7 +26,8 @@ public final class NodeWithTun {
                 .keyFile(Path.of(arguments[1]))
                 .join(Arrays.copyOfRange(arguments, 2, arguments.length))
                 .start()) {
-            var here = overlay.network().attach(EndpointSpec.named(arguments[0] + "-tun").device("dunlin0"));
+            var here = overlay.network()
+                    .attach(EndpointSpec.named(arguments[0] + "-tun").device("dunlin0"));
             System.out.println(
                     here.spec().device() + " is up with " + here.spec().addresses() + "; press Ctrl-C to stop");
             new CountDownLatch(1).await(); // the kernel deletes the device when the process exits

@@ -22,7 +22,8 @@ public final class TwoNodesInOneJvm {
         var key = new byte[32];
         new SecureRandom().nextBytes(key);
         try (var left = Overlay.named("left").key(key).address("127.0.0.1").start();
-                var right = Overlay.named("right").key(key).join(left.joinAddress()).start()) {
+                var right =
+                        Overlay.named("right").key(key).join(left.joinAddress()).start()) {
             var alice = left.network().attach(EndpointSpec.named("alice").inMemory());
             var bob = right.network().attach(EndpointSpec.named("bob").inMemory());
             left.network().peers().await("bob", Duration.ofSeconds(30)).orElseThrow();
@@ -39,7 +40,8 @@ public final class TwoNodesInOneJvm {
             }
             var text =
                     StandardCharsets.UTF_8.decode(IpPacket.read(received.flip()).data());
-            System.out.println("bob received \"" + text + "\" over " + right.node().socketKind());
+            System.out.println(
+                    "bob received \"" + text + "\" over " + right.node().socketKind());
         }
     }
 }

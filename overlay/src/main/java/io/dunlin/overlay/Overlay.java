@@ -2,6 +2,7 @@ package io.dunlin.overlay;
 
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.node.AccessPolicy;
@@ -14,7 +15,6 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.JoinTokenText;
@@ -123,8 +123,8 @@ public final class Overlay implements Closeable {
                 .flatMap(zone -> zone.addressesOf(name))
                 .orElseGet(() -> literal(name));
         if (found.isEmpty()) {
-            throw new UnknownHostException(
-                    name + ": no running endpoint or service in network " + network().spec().name() + " has this name");
+            throw new UnknownHostException(name + ": no running endpoint or service in network "
+                    + network().spec().name() + " has this name");
         }
         var addresses = new ArrayList<InetAddress>();
         for (IpAddress each : found) {
@@ -302,7 +302,8 @@ public final class Overlay implements Closeable {
 
         /** Adds a label, which access rules can match and servers can {@linkplain Caller#labels read}. */
         public Builder label(String labelKey, String value) {
-            labels.putAll(EndpointOptions.DEFAULT.labels(Map.of(labelKey, value)).labels());
+            labels.putAll(
+                    EndpointOptions.DEFAULT.labels(Map.of(labelKey, value)).labels());
             return this;
         }
 

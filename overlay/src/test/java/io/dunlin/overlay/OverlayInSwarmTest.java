@@ -43,8 +43,9 @@ class OverlayInSwarmTest {
     @BeforeEach
     void startSwarm() throws IOException {
         NodeConfig node = NodeConfig.named("manager").dataPath(MANAGER).port(14_789);
-        manager = SwarmNode.init(
-                SwarmConfig.of(node, directory.resolve("manager")).listen(MANAGER).options(NO_PROXY));
+        manager = SwarmNode.init(SwarmConfig.of(node, directory.resolve("manager"))
+                .listen(MANAGER)
+                .options(NO_PROXY));
         swarm = manager.swarm();
         swarm.createNetwork(SwarmNetworkSpec.named("backend").encrypted());
     }
@@ -63,7 +64,9 @@ class OverlayInSwarmTest {
     }
 
     private String scopedToken() throws IOException {
-        return swarm.createToken(SwarmTokenSpec.named("ci").network("backend")).secret().orElseThrow();
+        return swarm.createToken(SwarmTokenSpec.named("ci").network("backend"))
+                .secret()
+                .orElseThrow();
     }
 
     @Test
@@ -104,7 +107,8 @@ class OverlayInSwarmTest {
         String scoped = scopedToken();
 
         assertThatIOException()
-                .isThrownBy(() -> program("app", 2).network("plain").token(worker).start())
+                .isThrownBy(
+                        () -> program("app", 2).network("plain").token(worker).start())
                 .withMessageContainingAll("network \"plain\"", "allowPlaintext()");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> program("app", 2).service("web").token(scoped).start())

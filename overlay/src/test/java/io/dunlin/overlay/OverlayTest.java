@@ -62,7 +62,10 @@ class OverlayTest {
     void aProgramCallsAnotherByNameAsSoonAsItHasStarted() throws IOException {
         try (Overlay web = program("web", 1).start();
                 ServerSocket listener = web.serverSocketFactory().createServerSocket(80);
-                Overlay app = program("app", 2).label("team", "ops").join(web.joinAddress()).start();
+                Overlay app = program("app", 2)
+                        .label("team", "ops")
+                        .join(web.joinAddress())
+                        .start();
                 Socket client = app.socketFactory().createSocket()) {
             client.connect(InetSocketAddress.createUnresolved("web", 80));
             try (Socket accepted = listener.accept()) {
@@ -126,7 +129,8 @@ class OverlayTest {
     void theRulesOfAServiceAdmitOnlyItsClients() throws IOException {
         try (Overlay db = program("db1", 1).service("db").allowFrom("api:5432").start();
                 ServerSocket listener = db.serverSocketFactory().createServerSocket(5432);
-                Overlay api = program("api1", 2).service("api").join(db.joinAddress()).start();
+                Overlay api =
+                        program("api1", 2).service("api").join(db.joinAddress()).start();
                 Overlay other = program("other", 3).join(db.joinAddress()).start();
                 Socket _ = api.socketFactory().createSocket("db", 5432);
                 Socket accepted = listener.accept()) {
@@ -151,7 +155,10 @@ class OverlayTest {
     void anUnencryptedNetworkIsRefusedAndTheFailedStartLeavesNothingBehind() throws IOException {
         try (Overlay plain = program("plain", 1).allowPlaintext().start()) {
             assertThatIOException()
-                    .isThrownBy(() -> program("web", 2).join(plain.joinAddress()).timeout(FOREVER).start())
+                    .isThrownBy(() -> program("web", 2)
+                            .join(plain.joinAddress())
+                            .timeout(FOREVER)
+                            .start())
                     .withMessageContainingAll("not encrypted", "allowPlaintext()");
 
             assertNothingRunsOn(2);
@@ -163,7 +170,11 @@ class OverlayTest {
     void aRefusedKeyFailsWithoutWaiting() throws IOException {
         try (Overlay web = program("web", 1).start()) {
             assertThatIOException()
-                    .isThrownBy(() -> keyless("app", 2).key(new byte[32]).join(web.joinAddress()).timeout(FOREVER).start())
+                    .isThrownBy(() -> keyless("app", 2)
+                            .key(new byte[32])
+                            .join(web.joinAddress())
+                            .timeout(FOREVER)
+                            .start())
                     .withMessageContaining("give all nodes the same keyFile");
         }
     }
@@ -188,15 +199,19 @@ class OverlayTest {
     @Tag("slow")
     void anUnreachableClusterFailsAfterTheTimeout() {
         assertThatIOException()
-                .isThrownBy(() -> program("app", 2).join(host(9)).timeout(Duration.ZERO).start())
+                .isThrownBy(() ->
+                        program("app", 2).join(host(9)).timeout(Duration.ZERO).start())
                 .withMessageContainingAll("cannot reach the cluster at " + host(9), "the option timeout");
-        assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName).doesNotContain("dunlin-start-app");
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .doesNotContain("dunlin-start-app");
     }
 
     @Test
     void anInterruptEndsTheStart() {
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> program("app", 2).join(host(9)).timeout(FOREVER).start())
+        assertThatThrownBy(
+                        () -> program("app", 2).join(host(9)).timeout(FOREVER).start())
                 .isInstanceOf(InterruptedIOException.class);
         assertThat(Thread.interrupted()).isTrue();
     }
@@ -216,7 +231,8 @@ class OverlayTest {
     @Test
     void wrongSettingsNameTheirRemedy(@TempDir Path directory) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> keyless("web", 1).keyFile(directory.resolve("missing")).start())
+                .isThrownBy(() ->
+                        keyless("web", 1).keyFile(directory.resolve("missing")).start())
                 .withMessageContaining("overlay-node keys create");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> program("web", 1).allowFrom("api").start())

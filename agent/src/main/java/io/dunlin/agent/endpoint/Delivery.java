@@ -1,11 +1,11 @@
 package io.dunlin.agent.endpoint;
 
+import io.dunlin.agent.log.Console;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.agent.log.Console;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -92,7 +92,8 @@ public final class Launcher {
         var jvm = new JvmAccess(instrumentation);
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
-        var progress = new Progress(Optional.of(options.timeout()), options.wording(), System::nanoTime, Console::notice);
+        var progress =
+                new Progress(Optional.of(options.timeout()), options.wording(), System::nanoTime, Console::notice);
         var node = new AgentNode(options, progress, jvm::loadModule);
         Future<JvmPatches> patches =
                 submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));

@@ -151,7 +151,9 @@ public final class AgentNode {
                     options.service().map(spec::service).orElse(spec),
                     EndpointOptions.DEFAULT.labels(labels).labels(),
                     options.access().policy(),
-                    options.name().isPresent() || file.isPresent() || options.state().isPresent());
+                    options.name().isPresent()
+                            || file.isPresent()
+                            || options.state().isPresent());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }
@@ -206,7 +208,9 @@ public final class AgentNode {
             Console.warn("without a key, anyone who can reach "
                     + Objects.requireNonNull(node.config().gossip()).listen()
                     + " can join, take over names and replace access rules: run \"overlay-node keys create cluster.key\","
-                    + (options.config().isPresent() ? " and set gossip.keyFile" : " and add private,key-file=cluster.key")
+                    + (options.config().isPresent()
+                            ? " and set gossip.keyFile"
+                            : " and add private,key-file=cluster.key")
                     + " on all members");
         }
     }
@@ -234,7 +238,9 @@ public final class AgentNode {
                         parts.membership(),
                         parts.swarm().map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
                         parts.network().spec().name(),
-                        Optional.ofNullable(wanted.spec().service()).map(endpoint::service).orElse(endpoint),
+                        Optional.ofNullable(wanted.spec().service())
+                                .map(endpoint::service)
+                                .orElse(endpoint),
                         wanted.labels(),
                         modules)
                 .open(plan);

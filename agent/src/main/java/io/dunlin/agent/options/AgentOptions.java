@@ -137,7 +137,9 @@ public record AgentOptions(
                 || state.isPresent()
                 || tokenFile.isPresent()
                 || join.stream()
-                        .anyMatch(each -> TypedAddress.parse(each, GossipConfig.DEFAULT_PORT).address().isUnresolved());
+                        .anyMatch(each -> TypedAddress.parse(each, GossipConfig.DEFAULT_PORT)
+                                .address()
+                                .isUnresolved());
     }
 
     private static void reject(OptionValues values, Option given, String advice, Option... excluded) {

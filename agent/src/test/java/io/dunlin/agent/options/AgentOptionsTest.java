@@ -61,7 +61,10 @@ class AgentOptionsTest {
                         "info"));
 
         assertThat(environment).isEqualTo(flag);
-        assertThat(flag.join().stream().map(each -> TypedAddress.parse(each, 7946)).distinct()).containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
+        assertThat(flag.join().stream()
+                        .map(each -> TypedAddress.parse(each, 7946))
+                        .distinct())
+                .containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
         assertThat(flag.isEncrypted()).isTrue();
         assertThat(flag.host().wildcard()).isEqualTo(Exposure.NONE);
         assertThat(flag.address()).contains(new HostPort("eth0", 9000));
@@ -89,7 +92,8 @@ class AgentOptionsTest {
         assertThat(flag.access().policy())
                 .isEqualTo(AccessPolicy.allowFrom("api:5432", "label=team=ops").audit());
         assertThat(flag.access().labels()).isEqualTo(Map.of("tier", "data", "canary", ""));
-        assertThat(flag.networkSettings(flag.network()).options().hasMulticast()).isTrue();
+        assertThat(flag.networkSettings(flag.network()).options().hasMulticast())
+                .isTrue();
     }
 
     @Test

@@ -87,7 +87,8 @@ public final class TemporaryNode implements ForwardingNode {
                 UnaryOperator.identity(),
                 _ -> gossip,
                 NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links));
-        return start(gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, network, progress);
+        return start(
+                gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, network, progress);
     }
 
     /**

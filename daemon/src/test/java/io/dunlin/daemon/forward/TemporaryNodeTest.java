@@ -147,7 +147,8 @@ class TemporaryNodeTest {
 
     @Test
     void inASwarmItHasTheLabelsOfItsTokenUntilThatIsRevoked(@TempDir Path directory) throws Exception {
-        var config = SwarmConfig.of(NodeConfig.named("host1").dataPath(CLUSTER_ADDRESS).port(DATA_PATH_PORT), directory)
+        var config = SwarmConfig.of(
+                        NodeConfig.named("host1").dataPath(CLUSTER_ADDRESS).port(DATA_PATH_PORT), directory)
                 .listen(CLUSTER_ADDRESS)
                 .options(NodeOptions.DEFAULT.links(NO_PROXY));
         try (SwarmNode manager = SwarmNode.init(config)) {
@@ -163,7 +164,8 @@ class TemporaryNodeTest {
             var access = new TemporaryNode.SwarmAccess(
                     "laptop", LOCAL_ADDRESS, List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)), token);
 
-            assertThatThrownBy(() -> TemporaryNode.join(access, "frontend", _ -> {})).isInstanceOf(BadInput.class);
+            assertThatThrownBy(() -> TemporaryNode.join(access, "frontend", _ -> {}))
+                    .isInstanceOf(BadInput.class);
             try (TemporaryNode laptop = TemporaryNode.join(access, null, _ -> {})) {
                 var _ = background.submit(() -> {
                     laptop.forward("0", "web:80", false, (at, _) -> lines.add(at), lines::add);
@@ -172,7 +174,9 @@ class TemporaryNodeTest {
                 HostPort at = HostPort.parse(lines.take(), 0);
                 try (var _ = new Socket(at.host(), at.port());
                         Socket accepted = web.accept()) {
-                    assertThat(network.caller(accepted.getRemoteSocketAddress()).orElseThrow().labels())
+                    assertThat(network.caller(accepted.getRemoteSocketAddress())
+                                    .orElseThrow()
+                                    .labels())
                             .containsEntry("team", "ops");
                 }
             }
@@ -197,8 +201,7 @@ class TemporaryNodeTest {
     void waitsForAMemberThatIsNotThereYet() throws Exception {
         Future<?> visit = visit(CLUSTER_ADDRESS);
         assertThat(lines.take())
-                .isEqualTo("waiting for a member to respond: " + CLUSTER_ADDRESS
-                        + ":7946 (Connection refused)");
+                .isEqualTo("waiting for a member to respond: " + CLUSTER_ADDRESS + ":7946 (Connection refused)");
         start(NetworkSpec.named("backend"));
         visit.get();
     }
@@ -208,7 +211,8 @@ class TemporaryNodeTest {
         Future<?> visit;
         Socket held;
         // The attempt lasts until the second seed closes its connection.
-        try (var slowSeed = new ServerSocket(0, 1, IpAddress.parse(RELEASED_ADDRESS).toInetAddress())) {
+        try (var slowSeed =
+                new ServerSocket(0, 1, IpAddress.parse(RELEASED_ADDRESS).toInetAddress())) {
             visit = visit(CLUSTER_ADDRESS, RELEASED_ADDRESS + ":" + slowSeed.getLocalPort());
             held = slowSeed.accept();
         }
@@ -264,13 +268,15 @@ class TemporaryNodeTest {
         var wording = new CommandWording();
         var progress = new Progress(Optional.empty(), wording, System::nanoTime, lines::add);
         try (Gossip _ = startReleasedMember()) {
-            try (var _ = new DatagramSocket(DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {
+            try (var _ = new DatagramSocket(
+                    DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {
                 assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, lines::add))
                         .isInstanceOf(BadInput.class)
                         .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
                         .hasMessageContaining("omit --join");
             }
-            assertThat(DataPathDiscovery.find(laptop, NO_PROXY, wording, progress).dataPathPort())
+            assertThat(DataPathDiscovery.find(laptop, NO_PROXY, wording, progress)
+                            .dataPathPort())
                     .isEqualTo(DATA_PATH_PORT);
         }
     }

@@ -251,7 +251,9 @@ public final class SwarmConfig {
 
     /** Returns the address at which other nodes reach this host. */
     String advertisedAddress() {
-        return advertise == null ? Objects.requireNonNull(tuning.reachedAt(node)).toString() : advertise;
+        return advertise == null
+                ? Objects.requireNonNull(tuning.reachedAt(node)).toString()
+                : advertise;
     }
 
     NodeOptions options() {

@@ -30,7 +30,11 @@ class SwarmConfigTest {
         NodeOptions behindRouter = NodeOptions.DEFAULT.advertise("192.0.2.1");
 
         assertThat(config.options(behindRouter).membership().advertise()).isEqualTo("192.0.2.1");
-        assertThat(config.advertise("192.0.2.2").options(behindRouter).membership().advertise()).isEqualTo("192.0.2.2");
+        assertThat(config.advertise("192.0.2.2")
+                        .options(behindRouter)
+                        .membership()
+                        .advertise())
+                .isEqualTo("192.0.2.2");
     }
 
     @Test
@@ -40,12 +44,15 @@ class SwarmConfigTest {
                 .gateway(GatewayRules.DEFAULT.closePort(25))
                 .ports(PortPolicy.FREE)
                 .links(LinkOptions.DEFAULT.noProxy());
-        var first = SwarmConfig.of(NodeConfig.named("a").dataPath("127.0.122.1"), directory).listen("127.0.122.1");
+        var first = SwarmConfig.of(NodeConfig.named("a").dataPath("127.0.122.1"), directory)
+                .listen("127.0.122.1");
         var second = SwarmConfig.temporary(NodeConfig.named("b").dataPath("127.0.122.2"));
         try (SwarmNode manager = SwarmNode.init(first.options(options));
-                SwarmNode worker = SwarmNode.join(second.options(options), manager.joinToken(SwarmRole.WORKER), "127.0.122.1")) {
+                SwarmNode worker =
+                        SwarmNode.join(second.options(options), manager.joinToken(SwarmRole.WORKER), "127.0.122.1")) {
             assertThat(worker.overlay().options().gateway().isClosed(25)).isTrue();
-            assertThat(worker.overlay().options().gateway().isClosed(SwarmConfig.MANAGER_PORT)).isTrue();
+            assertThat(worker.overlay().options().gateway().isClosed(SwarmConfig.MANAGER_PORT))
+                    .isTrue();
             assertThat(worker.overlay().dataPathPort()).isBetween(46_000, 46_999);
             assertThat(manager.overlay().dataPathPort()).isEqualTo(NodeConfig.VXLAN_PORT);
         }

@@ -186,8 +186,9 @@ public final class Member implements Closeable {
             resources.add(swarm.get()::close);
         }
 
-        Map<String, String> labels =
-                settings.isGuest() ? cluster.membership().map(SwarmMembership::scopeLabels).orElse(Map.of()) : wanted.labels();
+        Map<String, String> labels = settings.isGuest()
+                ? cluster.membership().map(SwarmMembership::scopeLabels).orElse(Map.of())
+                : wanted.labels();
         var started = new Attachment(
                 node,
                 network,
@@ -262,7 +263,8 @@ public final class Member implements Closeable {
         NetworkSpec spec = network.spec();
         Wording wording = settings.wording();
         if (settings.network().isEncrypted() && !spec.isEncrypted()) {
-            throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option " + wording.encryptionOption() + " requires it");
+            throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option "
+                    + wording.encryptionOption() + " requires it");
         }
         if (settings.network().hasMulticast() && !network.options().hasMulticast()) {
             throw new IOException(
@@ -276,7 +278,9 @@ public final class Member implements Closeable {
                     + wording.option("key-file", "FILE") + " on all nodes");
         }
         List<PoolsStatus.Network> known = node.pools().networks();
-        if (known.stream().noneMatch(each -> each.name().equals(spec.name()) && each.owner().equals(node.name()))) {
+        if (known.stream()
+                .noneMatch(
+                        each -> each.name().equals(spec.name()) && each.owner().equals(node.name()))) {
             return;
         }
         if (known.size() > 1 && network.peers().count() == 0 && settings.file().isEmpty()) {

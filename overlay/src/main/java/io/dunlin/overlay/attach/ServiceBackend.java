@@ -79,7 +79,10 @@ final class ServiceBackend {
             if (!isExiting) {
                 network.services().assign(endpoint.spec().name(), List.of(service));
                 isRegistered = true;
-                LOG.info("endpoint {} is a backend of service {}", endpoint.spec().name(), service);
+                LOG.info(
+                        "endpoint {} is a backend of service {}",
+                        endpoint.spec().name(),
+                        service);
             }
         } finally {
             lock.unlock();

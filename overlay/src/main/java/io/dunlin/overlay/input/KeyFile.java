@@ -21,7 +21,8 @@ public final class KeyFile {
     /** Returns the keys in the file, and warns if the file belongs to another user. */
     public static KeyRing read(Path file, Consumer<String> log) {
         KeyRing keys = read(file);
-        SecretFile.warning(file).ifPresent(line -> PrintableLog.of(KeyFile.class).warn(log, line));
+        SecretFile.warning(file)
+                .ifPresent(line -> PrintableLog.of(KeyFile.class).warn(log, line));
         return keys;
     }
 

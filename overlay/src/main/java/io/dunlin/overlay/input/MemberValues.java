@@ -1,8 +1,8 @@
 package io.dunlin.overlay.input;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.lb.LegalName;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.lb.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 

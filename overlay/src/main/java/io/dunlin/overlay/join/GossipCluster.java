@@ -96,7 +96,9 @@ final class GossipCluster implements Cluster {
         Path state = settings.state().get();
         NodeConfig node = setup.config();
         return new NodeSetup(
-                node.pools().stateFile() == null ? node.pools(node.pools().stateFile(state.resolve("addresses"))) : node,
+                node.pools().stateFile() == null
+                        ? node.pools(node.pools().stateFile(state.resolve("addresses")))
+                        : node,
                 setup.options().policyFile(state.resolve(node.name() + ".policies")));
     }
 
@@ -114,7 +116,8 @@ final class GossipCluster implements Cluster {
         if (gossip != null) {
             InetAddress listen = gossip.listen().address().getAddress();
             InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
-            isFirst = new SeedSearch(gossip, Optional.of(source), setup.options().links(), settings, progress)
+            isFirst = new SeedSearch(
+                            gossip, Optional.of(source), setup.options().links(), settings, progress)
                     .run()
                     .member()
                     .isEmpty();
@@ -134,7 +137,8 @@ final class GossipCluster implements Cluster {
         var seeds = new ArrayList<>(gossip.seeds());
         found.member().filter(member -> !seeds.contains(member)).ifPresent(member -> seeds.add(0, member));
         String address = IpAddress.of(found.address()).toString();
-        gossip = gossip.seeds(seeds).listen(new HostPort(address, gossip.listen().port()).toString());
+        gossip =
+                gossip.seeds(seeds).listen(new HostPort(address, gossip.listen().port()).toString());
 
         NodeConfig node = NodeConfig.named(settings.name()).workers(1); // One worker is enough for one endpoint.
         if (settings.isGuest()) {
@@ -144,7 +148,8 @@ final class GossipCluster implements Cluster {
         } else {
             node = node.pools(isFirst && settings.network().subnets().isEmpty() ? avoidingHostRoutes() : POOLS);
         }
-        return new NodeSetup(settings.tuning().config().apply(node).dataPath(address).gossip(gossip), options);
+        return new NodeSetup(
+                settings.tuning().config().apply(node).dataPath(address).gossip(gossip), options);
     }
 
     private GossipConfig gossip() throws IOException {

@@ -2,10 +2,10 @@ package io.dunlin.overlay.join;
 
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -80,7 +80,11 @@ final class SwarmCluster implements Cluster {
         }
         NodeConfig node = NodeConfig.named(settings.name()).workers(1).port(opened.dataPathPort());
         return new NodeSetup(
-                settings.tuning().config().apply(node).dataPath(address(opened.status().managers())), options());
+                settings.tuning()
+                        .config()
+                        .apply(node)
+                        .dataPath(address(opened.status().managers())),
+                options());
     }
 
     private NodeOptions options() {
@@ -94,7 +98,11 @@ final class SwarmCluster implements Cluster {
             try {
                 resumed.findManagers(resolve(managers));
             } catch (IOException e) {
-                LOG.warn("using the managers that {} lists, not {}: {}", directory.orElseThrow(), managers, OneLine.of(e));
+                LOG.warn(
+                        "using the managers that {} lists, not {}: {}",
+                        directory.orElseThrow(),
+                        managers,
+                        OneLine.of(e));
             }
         }
         return resumed;
@@ -167,14 +175,17 @@ final class SwarmCluster implements Cluster {
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
         return member().startNode(
-                        setup.config(), setup.options(), String.valueOf(setup.options().reachedAt(setup.config())));
+                        setup.config(),
+                        setup.options(),
+                        String.valueOf(setup.options().reachedAt(setup.config())));
     }
 
     @Override
     public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException {
         progress.blockedBy("no manager of the swarm responds");
-        String network =
-                settings.network().name().isPresent() ? settings.network().name().get() : onlyAttachableNetwork();
+        String network = settings.network().name().isPresent()
+                ? settings.network().name().get()
+                : onlyAttachableNetwork();
         Optional<String> refusal = member().scopeRefusal(
                         network, Stream.ofNullable(endpoint.spec().service()).toList(), endpoint.labels());
         if (refusal.isPresent()) {
@@ -228,7 +239,9 @@ final class SwarmCluster implements Cluster {
                 .orElseThrow(() -> new BadInput((member().hasNetwork(network)
                                 ? "network " + network + " is not attachable, so only the swarm's tasks can use it: "
                                 : "the swarm has no network \"" + network + "\": ")
-                        + (attachable.isEmpty() ? CREATE_NETWORK : "expected one of " + String.join(", ", attachable))));
+                        + (attachable.isEmpty()
+                                ? CREATE_NETWORK
+                                : "expected one of " + String.join(", ", attachable))));
     }
 
     @Override

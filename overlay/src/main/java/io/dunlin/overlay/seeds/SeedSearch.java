@@ -60,7 +60,12 @@ public final class SeedSearch {
      * @param config the node's name, seeds, keys and gossip port
      * @param given the underlay address, if the user has chosen one
      */
-    public SeedSearch(GossipConfig config, Optional<InetAddress> given, LinkOptions links, JoinSettings settings, Progress progress) {
+    public SeedSearch(
+            GossipConfig config,
+            Optional<InetAddress> given,
+            LinkOptions links,
+            JoinSettings settings,
+            Progress progress) {
         this.settings = settings;
         this.probe = new SeedProbe(links);
         this.config = config;
@@ -177,9 +182,7 @@ public final class SeedSearch {
             Answer answer = switch (probe.identify(seed)) {
                 case SWARM_MEMBER -> new Answer.Swarm();
                 case MEMBER ->
-                    probe.acceptsKey(seed, config)
-                            ? new Answer.Linked(seed, sourceFor(seed))
-                            : new Answer.Refused();
+                    probe.acceptsKey(seed, config) ? new Answer.Linked(seed, sourceFor(seed)) : new Answer.Refused();
                 case NOTHING, OTHER -> reply.answer();
             };
             return new Reply(seed, reply.address(), answer);

@@ -1,7 +1,7 @@
 package io.dunlin.overlay.settings;
 
-import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.overlay.input.TypedAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class ProgressTest {
     private final List<String> lines = new ArrayList<>();
     private long nanos;
-    private final Progress progress = new Progress(Optional.of(Duration.ofSeconds(30)), new Plain(), () -> nanos, lines::add);
+    private final Progress progress =
+            new Progress(Optional.of(Duration.ofSeconds(30)), new Plain(), () -> nanos, lines::add);
 
     private static final class Plain implements Wording {
         @Override

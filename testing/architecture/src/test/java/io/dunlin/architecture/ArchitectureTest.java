@@ -213,9 +213,9 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.nio.."))
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire")
-                                .or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire")
+                        .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -234,7 +234,11 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.cluster.."))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                                "io.dunlin.cluster..", "io.dunlin.ipam..", "io.microraft..", "org.bouncycastle..", "org.slf4j")
+                                "io.dunlin.cluster..",
+                                "io.dunlin.ipam..",
+                                "io.microraft..",
+                                "org.bouncycastle..",
+                                "org.slf4j")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -255,9 +259,13 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.netty.."))
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.dunlin.netty..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire", "io.netty..")
-                                .or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "io.dunlin.netty..",
+                                "io.dunlin.tcp..",
+                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.vxlan.wire",
+                                "io.netty..")
+                        .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
         noClasses()
                 .that(not(resideInAPackage("io.dunlin.netty..")))
@@ -481,7 +489,11 @@ class ArchitectureTest {
     void coresTakeTimeAndRandomnessFromOutside() {
         noClasses()
                 .that(not(resideInAnyPackage(
-                        "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.overlay..", "io.dunlin.testkit..")))
+                        "io.dunlin.cli..",
+                        "io.dunlin.daemon..",
+                        "io.dunlin.examples..",
+                        "io.dunlin.overlay..",
+                        "io.dunlin.testkit..")))
                 .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.

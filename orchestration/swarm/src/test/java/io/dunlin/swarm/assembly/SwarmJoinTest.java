@@ -9,9 +9,13 @@ import org.junit.jupiter.api.Test;
 class SwarmJoinTest {
     @Test
     void aSwarmWithoutAQuorumHasNotRejectedTheNode() {
-        assertThat(SwarmJoin.isRejection(new RejectedException("a valid join token is necessary"))).isTrue();
-        assertThat(SwarmJoin.isRejection(new RejectedException("no quorum: 2 of 3 managers are needed"))).isFalse();
-        assertThat(SwarmJoin.isRejection(new RejectedException("this manager is stopped, because its disk is full"))).isFalse();
-        assertThat(SwarmJoin.isRejection(new ConnectException("Connection refused"))).isFalse();
+        assertThat(SwarmJoin.isRejection(new RejectedException("a valid join token is necessary")))
+                .isTrue();
+        assertThat(SwarmJoin.isRejection(new RejectedException("no quorum: 2 of 3 managers are needed")))
+                .isFalse();
+        assertThat(SwarmJoin.isRejection(new RejectedException("this manager is stopped, because its disk is full")))
+                .isFalse();
+        assertThat(SwarmJoin.isRejection(new ConnectException("Connection refused")))
+                .isFalse();
     }
 }
