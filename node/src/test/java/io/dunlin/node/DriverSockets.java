@@ -10,7 +10,7 @@ import javax.net.SocketFactory;
 
 /**
  * A socket factory for drivers that take a class name instead of an instance. It delegates to a factory registered by
- * name, as shown in docs/sockets.md.
+ * name.
  */
 public final class DriverSockets extends SocketFactory {
     static final Map<String, SocketFactory> FACTORIES = new ConcurrentHashMap<>();

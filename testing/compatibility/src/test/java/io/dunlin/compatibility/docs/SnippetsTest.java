@@ -103,6 +103,7 @@ class SnippetsTest {
         try (Stream<Path> files = Files.list(Page.PROJECT.resolve("docs"))) {
             Stream<String> docs = files.map(file -> "docs/" + file.getFileName());
             return Stream.concat(Stream.of("README.md"), docs.filter(name -> name.endsWith(".md")))
+                    .filter(name -> !name.equals("docs/recipes.md")) // RecipesNamespaceTest has its libraries.
                     .map(Page::read)
                     .toList();
         }

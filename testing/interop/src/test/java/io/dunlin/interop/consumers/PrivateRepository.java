@@ -18,14 +18,14 @@ import java.util.stream.Stream;
  * into the user's repository. Downloads are thus shared, but the user's Dunlin artifacts are neither read nor changed.
  * Maven has a feature for this, {@code maven.repo.local.tail}, only from version 3.9.
  */
-final class PrivateRepository {
+public final class PrivateRepository {
     private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
 
     private final Path directory;
     private final String version = Objects.requireNonNull(System.getProperty("dunlin.version"), "dunlin.version");
 
     /** Creates or refreshes the repository, and installs the parent POM, the BOM and the given modules. */
-    PrivateRepository(Path directory, List<String> modules) throws IOException {
+    public PrivateRepository(Path directory, List<String> modules) throws IOException {
         this.directory = Files.createDirectories(directory.toAbsolutePath());
         // Surefire sets this property.
         Path shared =
@@ -41,7 +41,7 @@ final class PrivateRepository {
     }
 
     /** Returns the arguments that make Maven use this repository and the version that is installed in it. */
-    List<String> mavenArguments() {
+    public List<String> mavenArguments() {
         // The last one differs from run to run, so that MavenProject does not reuse an earlier build.
         return List.of("-Dmaven.repo.local=" + directory, "-Ddunlin.version=" + version, "-Drun=" + UUID.randomUUID());
     }
