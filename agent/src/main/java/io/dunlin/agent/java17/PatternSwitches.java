@@ -25,9 +25,9 @@ public final class PatternSwitches {
     @Replaces(SwitchBootstraps.class)
     public static CallSite typeSwitch(MethodHandles.Lookup caller, String name, MethodType type, Object... labels)
             throws ReflectiveOperationException {
-        MethodHandle select = MethodHandles.lookup()
-                .findStatic(PatternSwitches.class, "select", type.insertParameterTypes(0, Object[].class));
-        return new ConstantCallSite(select.bindTo(labels));
+        var selectType = MethodType.methodType(int.class, Object[].class, Object.class, int.class);
+        MethodHandle select = MethodHandles.lookup().findStatic(PatternSwitches.class, "select", selectType);
+        return new ConstantCallSite(select.bindTo(labels).asType(type));
     }
 
     /** Returns the index of the first label from {@code start} that matches, the number of labels, or -1 for null. */

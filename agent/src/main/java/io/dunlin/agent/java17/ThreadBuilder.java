@@ -4,27 +4,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Builds platform threads, and the daemon threads that stand in for virtual threads. Not thread-safe. */
+/** Builds platform threads. Not thread-safe. */
 @Replaces({Thread.Builder.class, Thread.Builder.OfPlatform.class, Thread.Builder.OfVirtual.class})
 public final class ThreadBuilder {
-    private final boolean isVirtual;
     private String name = "";
     private @Nullable AtomicLong number;
     private @Nullable Boolean isDaemon;
     private boolean inheritsThreadLocals = true;
     private Thread.@Nullable UncaughtExceptionHandler handler;
 
-    /** Code that asks whether it runs on a virtual thread wants to know whether an interrupt ends its socket calls. */
-    static final class VirtualThread extends Thread {
-        private VirtualThread(Runnable task, String name, boolean inheritsThreadLocals) {
-            super(null, task, name, 0, inheritsThreadLocals);
-            setDaemon(true);
-        }
-    }
-
-    ThreadBuilder(boolean isVirtual) {
-        this.isVirtual = isVirtual;
-    }
+    ThreadBuilder() {}
 
     public ThreadBuilder name(String name) {
         this.name = name;
@@ -59,9 +48,7 @@ public final class ThreadBuilder {
 
     public Thread unstarted(Runnable task) {
         String fullName = number == null ? name : name + number.getAndIncrement();
-        Thread thread = isVirtual
-                ? new VirtualThread(task, fullName, inheritsThreadLocals)
-                : new Thread(null, task, fullName, 0, inheritsThreadLocals);
+        var thread = new Thread(null, task, fullName, 0, inheritsThreadLocals);
         if (isDaemon != null) {
             thread.setDaemon(isDaemon);
         }
@@ -77,7 +64,7 @@ public final class ThreadBuilder {
 
     /** Returns a thread-safe factory, which later changes to this builder do not affect. */
     public ThreadFactory factory() {
-        var copy = new ThreadBuilder(isVirtual);
+        var copy = new ThreadBuilder();
         copy.name = name;
         copy.number = number == null ? null : new AtomicLong(number.get());
         copy.isDaemon = isDaemon;

@@ -15,12 +15,13 @@ public final class Threads {
 
     @Replaces(Thread.class)
     public static ThreadBuilder ofPlatform() {
-        return new ThreadBuilder(false);
+        return new ThreadBuilder();
     }
 
+    /** Builds daemon threads. Unlike a virtual thread, such a thread ignores interrupts in calls on a socket. */
     @Replaces(Thread.class)
     public static ThreadBuilder ofVirtual() {
-        return new ThreadBuilder(true);
+        return new ThreadBuilder().daemon();
     }
 
     @Replaces(Thread.class)
@@ -30,7 +31,7 @@ public final class Threads {
 
     @Replaces(Thread.class)
     public static boolean isVirtual(Thread thread) {
-        return thread instanceof ThreadBuilder.VirtualThread;
+        return false;
     }
 
     @Replaces(Thread.class)
