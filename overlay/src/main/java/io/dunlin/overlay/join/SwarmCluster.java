@@ -63,13 +63,16 @@ final class SwarmCluster implements Cluster {
                     + " belongs to a member of a swarm, whose managers decide on keys and subnets: remove "
                     + settings.wording().option("key-file") + " and subnet, or choose another state directory");
         }
-        SwarmMembership opened = directory.isPresent() && SwarmMembership.exists(directory.get()) ? resume() : join();
+        boolean isMember = directory.isPresent() && SwarmMembership.exists(directory.get());
+        SwarmMembership opened = isMember ? resume() : join();
         resources.add(opened);
         membership = opened;
         progress.advance();
         progress.blockedBy("no manager of the swarm has sent this node its configuration");
-        opened.awaitLostAssignments();
-        opened.activate();
+        if (isMember) {
+            opened.awaitLostAssignments();
+        }
+        activate(opened);
         progress.advance();
         if (opened.status().isManager()) {
             LOG.warn(
@@ -85,6 +88,17 @@ final class SwarmCluster implements Cluster {
                         .apply(node)
                         .dataPath(address(opened.status().managers())),
                 options());
+    }
+
+    private void activate(SwarmMembership opened) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                opened.activate();
+                return;
+            } catch (IOException e) {
+                retryAfter(e);
+            }
+        }
     }
 
     private NodeOptions options() {

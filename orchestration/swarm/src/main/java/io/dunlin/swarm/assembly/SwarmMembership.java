@@ -200,7 +200,7 @@ public final class SwarmMembership implements Closeable {
 
     /**
      * Waits for the first assignments from the managers, and then starts tracking the gossip keys and monitoring the
-     * connection to the managers. Must be called only once.
+     * connection to the managers. Must not be called again after it has succeeded.
      *
      * @throws IOException if no assignments are stored and none arrive within the timeout
      */
