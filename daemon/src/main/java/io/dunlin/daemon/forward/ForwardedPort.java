@@ -7,9 +7,9 @@ import io.dunlin.tcp.KernelSendBuffer;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -98,7 +98,14 @@ public final class ForwardedPort implements Forwarding {
             reset(client);
             errors.accept("the node's TCP memory is exhausted: rejected a new connection");
         } else {
-            BlockingThreads.builder().name("forwarded").start(() -> serve(client));
+            try {
+                BlockingThreads.builder().name("forwarded").start(() -> serve(client));
+            } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
+                budget.release(CONNECTION_MEMORY);
+                permits.release();
+                reset(client);
+                errors.accept("cannot start a thread: rejected a new connection (" + e.getMessage() + ")");
+            }
         }
     }
 
@@ -146,9 +153,11 @@ public final class ForwardedPort implements Forwarding {
 
     private Sink sinkOf(SocketChannel client) {
         var sendBuffer = new KernelSendBuffer(budget);
-        OutputStream stream = Channels.newOutputStream(client);
         return (data, offset, bytes) -> {
-            stream.write(data, offset, bytes);
+            // On Java 17, a blocked read of a channel's input stream would also block its output stream.
+            for (var buffer = ByteBuffer.wrap(data, offset, bytes); buffer.hasRemaining(); ) {
+                client.write(buffer);
+            }
             int size = sendBuffer.wrote(bytes);
             if (size > 0) {
                 client.setOption(StandardSocketOptions.SO_SNDBUF, size);

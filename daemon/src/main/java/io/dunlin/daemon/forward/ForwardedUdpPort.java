@@ -103,7 +103,14 @@ public final class ForwardedUdpPort implements Forwarding {
             throw new IOException("the node's connection memory is exhausted: rejected a new client");
         }
         clients.put(client, socket);
-        BlockingThreads.builder().name("forwarded-udp").start(() -> relayReplies(client, socket));
+        try {
+            BlockingThreads.builder().name("forwarded-udp").start(() -> relayReplies(client, socket));
+        } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
+            clients.remove(client);
+            budget.release(CLIENT_MEMORY);
+            socket.close();
+            throw new IOException("cannot start a thread: rejected a new client", e);
+        }
         return socket;
     }
 

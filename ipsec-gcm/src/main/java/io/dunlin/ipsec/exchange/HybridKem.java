@@ -123,11 +123,15 @@ public final class HybridKem {
         try {
             KeyPair own = generateX25519();
             byte[] classical = agree(own.getPrivate(), initiatorShare);
-            MlKem.Encapsulated encapsulated =
-                    mlKem.encapsulate(Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH), random);
-            return new Response(
-                    concat(encapsulated.ciphertext(), raw(own.getPublic(), X25519_LENGTH)),
-                    combine(encapsulated.secret(), classical));
+            try {
+                MlKem.Encapsulated encapsulated =
+                        mlKem.encapsulate(Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH), random);
+                return new Response(
+                        concat(encapsulated.ciphertext(), raw(own.getPublic(), X25519_LENGTH)),
+                        combine(encapsulated.secret(), classical));
+            } finally {
+                Arrays.fill(classical, (byte) 0);
+            }
         } catch (InvalidKeyException | InvalidKeySpecException e) {
             throw new InvalidKeyException("invalid key share", e);
         } catch (GeneralSecurityException e) {

@@ -11,7 +11,7 @@ import javax.security.auth.DestroyFailedException;
 
 /** ML-KEM from the JDK's security providers, which have it since Java 24. */
 final class JdkMlKem implements MlKem {
-    static final String ALGORITHM = "ML-KEM";
+    private static final String ALGORITHM = "ML-KEM";
 
     /** The JDK imports a public key as a SubjectPublicKeyInfo, which is this DER header and the raw key. */
     private static final String HEADER = "308204b2300b0609608648016503040402038204a100";

@@ -2,7 +2,6 @@ package io.dunlin.ipsec.exchange;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.security.Security;
 
 /**
  * ML-KEM-768 (FIPS 203) on raw keys and ciphertexts, which are the same in every implementation. Thread-safe. The
@@ -11,6 +10,7 @@ import java.security.Security;
 interface MlKem {
     int ENCAPSULATION_KEY_LENGTH = 1184;
     int CIPHERTEXT_LENGTH = 1088;
+    int FIRST_JAVA_WITH_ML_KEM = 24;
 
     /** The key pair of one exchange. */
     interface Keys {
@@ -30,12 +30,13 @@ interface MlKem {
     Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException;
 
     /**
-     * Returns the JDK's implementation, or Bouncy Castle's if the JDK has none.
+     * Returns the JDK's implementation, or Bouncy Castle's before Java 24. A provider that an application has registered
+     * does not change the choice, because the agent cannot use the KEM API on Java 17.
      *
      * @throws IllegalStateException if neither is available
      */
     static MlKem available() {
-        if (Security.getProviders("KEM." + JdkMlKem.ALGORITHM) != null) {
+        if (Runtime.version().feature() >= FIRST_JAVA_WITH_ML_KEM) {
             return new JdkMlKem();
         }
         try {

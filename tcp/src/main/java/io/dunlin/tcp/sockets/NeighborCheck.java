@@ -2,47 +2,51 @@ package io.dunlin.tcp.sockets;
 
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.net.NoRouteToHostException;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Aborts a non-blocking connection attempt that has had no response for {@link TcpSockets#NEIGHBOR_TIMEOUT}, if no
- * endpoint has its destination address. The check may block, so it runs on its own thread. That is a virtual thread on
- * every JDK, because each attempt has one, and nothing waits for it. Thread-safe.
+ * endpoint has its destination address. The wait uses the JDK's shared timer, because on Java 17 and 21 a thread for each
+ * attempt would be a platform thread. Thread-safe.
  */
 final class NeighborCheck {
     private final SocketHost host;
     private final TcpConnection attempt;
-    private final Thread thread;
-    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> isDue = new CompletableFuture<>();
     private volatile @Nullable NoRouteToHostException failure;
 
     private NeighborCheck(SocketHost host, TcpConnection attempt) {
         this.host = host;
         this.attempt = attempt;
-        this.thread = Thread.ofVirtual()
-                .name("dunlin-connect")
-                .inheritInheritableThreadLocals(false)
-                .unstarted(this::run);
     }
 
     static NeighborCheck start(SocketHost host, TcpConnection attempt) {
         var check = new NeighborCheck(host, attempt);
-        check.thread.start();
+        var _ = check.isDue
+                .completeOnTimeout(true, TcpSockets.NEIGHBOR_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .thenAccept(check::onWaitEnded);
         return check;
+    }
+
+    /** The check may block, so it gets a thread. If none can be started, the attempt ends with TCP's own timeout. */
+    private void onWaitEnded(boolean hasTimedOut) {
+        if (hasTimedOut) {
+            BlockingThreads.builder()
+                    .name("dunlin-connect")
+                    .inheritInheritableThreadLocals(false)
+                    .start(this::run);
+        }
     }
 
     private void run() {
         try {
-            if (!cancelled.await(TcpSockets.NEIGHBOR_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                host.tcpSockets().requireNeighbor(attempt.remoteAddress().toInetAddress());
-            }
+            host.tcpSockets().requireNeighbor(attempt.remoteAddress().toInetAddress());
         } catch (NoRouteToHostException e) {
             abort(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // The attempt then ends with TCP's own timeout.
         }
     }
 
@@ -59,7 +63,7 @@ final class NeighborCheck {
     }
 
     void cancel() {
-        cancelled.countDown();
+        isDue.complete(false);
     }
 
     /** Throws if the check has aborted the attempt. */

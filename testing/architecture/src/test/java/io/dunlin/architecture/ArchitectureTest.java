@@ -521,7 +521,7 @@ class ArchitectureTest {
     void theLibraryDependsOnNoVirtualThreadWhereMonitorsPinThem() {
         noClasses()
                 .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
-                .and(not(nameMatching(".*\\.(BlockingThreads|ClusterThreads|NeighborCheck)")))
+                .and(not(nameMatching(".*\\.(BlockingThreads|ClusterThreads)")))
                 .should()
                 .accessTargetWhere(JavaAccess.Predicates.target(
                         nameMatching("ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))

@@ -59,7 +59,7 @@ public final class Forwarder implements AutoCloseable {
                         release(BACKGROUND_CLIENT);
                     }
                 });
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException | OutOfMemoryError e) {
                 release(BACKGROUND_CLIENT);
             }
         }
@@ -99,7 +99,7 @@ public final class Forwarder implements AutoCloseable {
                 }
             });
             return true;
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // The process's limit of threads is a limit too.
             release(asker);
             return false;
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,23 @@ class ServiceAndControlTest {
         two.send("call web");
         assertThat(two.awaitValue("call web -> ")).isEqualTo("two");
         assertThat(host.overlayNode("status").start().awaitLine("node two")).contains(host.address());
+    }
+
+    @Test
+    void aPortIsForwardedThroughTheAgentWhileTheClientIsSilent() throws IOException {
+        Host host = lab.loopbackHost();
+        host.java(Puppet.class, "listen").agent("name=web").start().awaitLine("ready");
+        host.overlayNode("forward", host.address() + ":7001", "web:7000")
+                .start()
+                .awaitLine("forwards to web:7000");
+
+        // The reply must overtake a read that is already blocked. Several connections make that order certain enough.
+        for (int i = 0; i < 10; i++) {
+            try (var client = new Socket(host.address(), 7001)) {
+                client.setSoTimeout((int) Child.TIMEOUT.toMillis());
+                assertThat(client.getInputStream().readNBytes(3)).asString().isEqualTo("web");
+            }
+        }
     }
 
     @Test
