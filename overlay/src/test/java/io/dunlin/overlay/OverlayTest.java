@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.ipam.Usage;
 import io.dunlin.node.Caller;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -214,6 +216,19 @@ class OverlayTest {
                         () -> program("app", 2).join(host(9)).timeout(FOREVER).start())
                 .isInstanceOf(InterruptedIOException.class);
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    @Tag("slow")
+    void closingReleasesTheAddress() throws IOException {
+        try (Overlay web = program("web", 1).start()) {
+            Supplier<Usage> usage =
+                    () -> web.node().pools().networks().get(0).usage().get(0);
+            try (Overlay _ = program("app", 2).join(web.joinAddress()).start()) {
+                await(() -> usage.get().toString(), () -> usage.get().granted() == 2);
+            }
+            await(() -> usage.get().toString(), () -> usage.get().granted() == 1);
+        }
     }
 
     @Test

@@ -151,8 +151,9 @@ final class Attachment implements Closeable {
             }
             return network.attach(spec, options);
         }
-        List<IpAddress> spare = spareAddresses(
-                wanted.name() + "/" + node.name() + "/" + conflicts, !owner().equals(node.name()) && isNetworkNew());
+        // A guest prefers the owner's allocation, because that is quarantined when the guest has left.
+        boolean prefersSpare = !isGuest && !owner().equals(node.name()) && isNetworkNew();
+        List<IpAddress> spare = spareAddresses(wanted.name() + "/" + node.name() + "/" + conflicts, prefersSpare);
         for (IpAddress address : spare) {
             spec = spec.address(address.toString());
         }
