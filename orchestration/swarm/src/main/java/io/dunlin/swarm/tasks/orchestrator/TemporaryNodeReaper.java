@@ -122,8 +122,10 @@ final class TemporaryNodeReaper {
             return true;
         }
         if (postponedAt.isEmpty()) {
-            log.accept("postponing the key rotation after the departure of a temporary node, because no manager is in"
-                    + " contact with " + String.join(", ", new TreeSet<>(namesById.values())));
+            LOG.warn(
+                    log,
+                    "postponing the key rotation after the departure of a temporary node, because no manager is in"
+                            + " contact with " + String.join(", ", new TreeSet<>(namesById.values())));
         }
         postponedAt = OptionalLong.of(now);
         return false;
