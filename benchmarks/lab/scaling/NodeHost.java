@@ -6,6 +6,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmMember;
@@ -200,7 +201,7 @@ public final class NodeHost {
 
     private String createService(String name, int replicas) throws IOException {
         TaskSpec task = TaskSpec.of(TASK_KIND, name).stop(null, Duration.ZERO);
-        return swarm().createService(NETWORK, ServiceSpec.named(name), List.of(), task, Replicas.of(replicas))
+        return swarm().createService(ServiceDefinition.of(ServiceSpec.named(name)).network(NETWORK).tasks(task).replicas(Replicas.of(replicas)))
                 .id();
     }
 

@@ -36,7 +36,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +138,11 @@ public final class Gossip implements AutoCloseable {
     /**
      * Starts the member of an overlay node, which also works with members that cannot be dialed.
      * This method serves Dunlin's own modules, and may change in any version.
+     *
+     * @deprecated Its options are not exported. For a member that cannot be dialed, use {@code
+     *     io.dunlin.overlay.Overlay}, or an {@code io.dunlin.node.OverlayNode} with {@code NodeOptions.links}.
      */
+    @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
     public static Gossip startRouted(GossipConfig config, GossipListener listener, RoutingOptions routing)
             throws IOException {

@@ -306,7 +306,8 @@ final class Protocol {
 
     private boolean isPeerHost(InetAddress host) {
         return table.states().stream()
-                .anyMatch(each -> host.equals(each.address().getAddress()) && !each.name().equals(config.name()));
+                .anyMatch(each ->
+                        host.equals(each.address().getAddress()) && !each.name().equals(config.name()));
     }
 
     /** Returns the local health score, from 0 (best) to the profile's awarenessMax − 1 (worst). Thread-safe. */

@@ -68,6 +68,7 @@ final class JavaMember implements AutoCloseable {
                 RETRANSMIT);
     }
 
+    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     private JavaMember(GossipConfig config, @Nullable RoutingOptions routing) throws IOException {
         this.events = new EventLog(config.name());
         var listener = new GossipListener() {

@@ -336,12 +336,15 @@ class ProtocolTest {
     @Test
     void aProcessThatTakesOurNameIsRefusedAndReportedOnceAMinute() {
         var reports = new ArrayList<String>();
-        var counters = new DropCounters(node.host, new Observer() {
-            @Override
-            public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
-                reports.add(reason.name());
-            }
-        }, _ -> false);
+        var counters = new DropCounters(
+                node.host,
+                new Observer() {
+                    @Override
+                    public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
+                        reports.add(reason.name());
+                    }
+                },
+                _ -> false);
         for (int i = 0; i < 100; i++) {
             peer.introduce(node, node.name, 1_000_000_000L + i);
             counters.count(DropReason.NAME_CONFLICT, node.name, peer.address());

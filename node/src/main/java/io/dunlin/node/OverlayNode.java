@@ -89,17 +89,24 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node that belongs to a swarm. Only the module {@code io.dunlin.swarm} can supply the managers, so
-     * applications should use its API instead.
+     * Starts a node that belongs to a swarm.
      *
      * @throws IllegalArgumentException as for {@link #start(NodeConfig, NodeOptions)}
+     * @deprecated Applications cannot implement the managers. Use {@code io.dunlin.overlay.Overlay} with a token, or
+     *     {@code io.dunlin.swarm.SwarmNode}.
      */
+    @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers) throws IOException {
         return start(config, options, managers, Platform.choose(config), System::nanoTime);
     }
 
-    /** Starts a swarm node on the given platform, such as the in-memory one. */
+    /**
+     * Starts a swarm node on the given platform, such as the in-memory one.
+     *
+     * @deprecated Applications cannot implement the managers or a platform. Use {@code io.dunlin.swarm.MemorySwarm}.
+     */
+    @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers, Platform platform)
             throws IOException {

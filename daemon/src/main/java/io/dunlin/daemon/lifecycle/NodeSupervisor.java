@@ -251,6 +251,7 @@ public final class NodeSupervisor implements AutoCloseable {
      * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Peers do not
      * accept a known node name from a new address until they have marked that node as left or failed.
      */
+    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     private static void leave(GossipConfig config, LinkOptions links) throws InterruptedException {
         try (var gossip = Gossip.startRouted(
                 config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)))) {

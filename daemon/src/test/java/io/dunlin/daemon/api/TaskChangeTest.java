@@ -11,6 +11,7 @@ import io.dunlin.daemon.api.spec.TaskChange.Tasks;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.UpdatePolicy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,11 @@ class TaskChangeTest {
         assertThat(after.spec().stopGrace()).isEqualTo(Duration.ofMinutes(1));
         assertThat(after.replicas().count()).isEqualTo(3);
         assertThat(after.replicas().constraints()).containsExactly("node.role==worker");
-        assertThat(after.replicas().exchange()).isEqualTo(new Replicas.Exchange(1, Duration.ofSeconds(5), true, true));
+        assertThat(after.replicas().update())
+                .isEqualTo(UpdatePolicy.DEFAULT
+                        .delay(Duration.ofSeconds(5))
+                        .startFirst(true)
+                        .failureAction(UpdatePolicy.FailureAction.ROLLBACK));
         assertThat(change("'arguments':[]").applyTo(after).spec().command()).containsExactly("nginx:2");
     }
 

@@ -51,13 +51,14 @@ final class MemoryMember implements Closeable {
     MemoryMember(MemoryManagers managers, MemoryPlatform platform, Host host, String name, String address, Role role)
             throws IOException {
         this.host = host;
-        part = managers.join(name, new InetSocketAddress(IpAddress.parse(address).toInetAddress(), SwarmAddresses.PORT), role);
+        part = managers.join(
+                name, new InetSocketAddress(IpAddress.parse(address).toInetAddress(), SwarmAddresses.PORT), role);
         gossip = SwarmGossip.of(part, host);
         NodeConfig config = SwarmSettings.complete(
                 NodeConfig.named(name).dataPath(address),
                 part,
                 gossip.config(address, address).profile(Profile.local()));
-        node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
+        node = new SwarmManagers(part, host).startNode(config, NodeOptions.DEFAULT, platform);
         services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, _ -> {}), false, _ -> {});
         keeper = new TaskAgent(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), services, _ -> {});
         leader = new Orchestrator(part, host, node, _ -> {});

@@ -5,9 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's copy of the cluster keys. The current key is used for sending. During a key rotation, the ring also holds
- * the next and the previous key, which are used for receiving. When a network partition heals, the ring may also
- * receive keys from the other side of the partition.
+ * Not for applications: a node's copy of the data-path keys, which the node manages itself. For the key that an
+ * application gives a cluster, use {@code io.dunlin.overlay.Overlay} or {@code io.dunlin.gossip.wire.KeyRing}.
+ *
+ * <p>The current key is used for sending. During a key rotation, the ring also holds the next and the previous key,
+ * which are used for receiving. When a network partition heals, the ring may also receive keys from the other side of
+ * the partition.
  *
  * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
  */

@@ -145,6 +145,7 @@ public interface Platform {
     record Loop(UdpBatchSocket socket, PacketDevice device, PacketDevice workload, BooleanSupplier isCompiling) {}
 
     /** Starts the node's gossip protocol. */
+    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     default Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing)
             throws IOException {
         return Gossip.startRouted(config, listener, routing);

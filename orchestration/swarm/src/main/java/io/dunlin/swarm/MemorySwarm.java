@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *     one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
  *     Endpoint db = two.network("backend").attach(EndpointSpec.named("db").inMemory());
  *     swarm.cutOff("host2"); // test how the application handles a partition
+ *     swarm.reconnect("host2"); // and how it recovers
  * }
  * }</pre>
  *
@@ -128,7 +129,7 @@ public final class MemorySwarm implements AutoCloseable {
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);
         var link = new SwarmManagers(part, host);
-        OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, link, platform);
+        OverlayNode node = link.startNode(config, NodeOptions.DEFAULT, platform);
         var log = DefaultListener.of(name);
         link.enforceRulesOn(node, log);
         Closeable membership = () -> {
@@ -153,14 +154,25 @@ public final class MemorySwarm implements AutoCloseable {
         return found;
     }
 
-    /** Partitions a node from all other nodes in both directions, as if its network cable were unplugged. */
+    /**
+     * Partitions a node from all other nodes in both directions, as if its network cable were unplugged. The node keeps
+     * running. Its connections stall, and the managers soon consider it down and reschedule its tasks.
+     *
+     * @throws IllegalStateException if the swarm has no such node
+     */
     public void cutOff(String name) {
         Member member = require(name);
         cutOff.add(member.address());
         member.membership().cutOff(true);
     }
 
-    /** Heals a network partition created by {@link #cutOff}, reconnecting the node to the others. */
+    /**
+     * Heals the partition that {@link #cutOff} has created, and returns at once. Connections that have not timed out
+     * continue with their next retransmission. Membership, names and services take a moment to converge, so a test
+     * should wait for what it expects. Does nothing if the node is not cut off.
+     *
+     * @throws IllegalStateException if the swarm has no such node
+     */
     public void reconnect(String name) {
         Member member = require(name);
         cutOff.remove(member.address());

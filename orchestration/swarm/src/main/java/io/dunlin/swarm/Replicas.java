@@ -39,7 +39,9 @@ public final class Replicas {
      * @param pause how long a new task must run before the next task is updated
      * @param isStartFirst whether the new task starts before the old task stops
      * @param isTakenBack whether the service is rolled back if a new task fails; otherwise the update is paused
+     * @deprecated Use {@link UpdatePolicy}.
      */
+    @Deprecated(since = "0.4.0")
     public record Exchange(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
         /** Updates one task at a time, and stops the old task before starting the new one. */
         public static final Exchange DEFAULT = new Exchange(1, Duration.ZERO, false, false);
@@ -199,7 +201,12 @@ public final class Replicas {
         return with(copy -> copy.mostOnNode = most);
     }
 
-    /** Sets the basic settings of the rolling update policy, and keeps its monitor period and failure ratio. */
+    /**
+     * Sets the basic settings of the rolling update policy, and keeps its monitor period and failure ratio.
+     *
+     * @deprecated Use {@link #update(UpdatePolicy)}.
+     */
+    @Deprecated(since = "0.4.0")
     public Replicas exchange(Exchange other) {
         return update(update().parallelism(other.atATime())
                 .delay(other.pause())
@@ -287,10 +294,17 @@ public final class Replicas {
         if (settings.rollback != null) {
             return settings.rollback;
         }
-        return exchange().isTakenBack() ? update().failureAction(UpdatePolicy.FailureAction.PAUSE) : update();
+        return update().failureAction() == UpdatePolicy.FailureAction.ROLLBACK
+                ? update().failureAction(UpdatePolicy.FailureAction.PAUSE)
+                : update();
     }
 
-    /** Returns the basic settings of the rolling update policy. */
+    /**
+     * Returns the basic settings of the rolling update policy.
+     *
+     * @deprecated Use {@link #update()}.
+     */
+    @Deprecated(since = "0.4.0")
     public Exchange exchange() {
         UpdatePolicy update = update();
         return new Exchange(

@@ -194,7 +194,9 @@ public interface Swarm {
      * @param network the service's network, or null to use the only network other than the ingress network
      * @param published the ports to publish; if a published port number is omitted, the first free port starting at
      *     30000 is assigned
+     * @deprecated Use {@link #createService(ServiceDefinition)}.
      */
+    @Deprecated(since = "0.4.0")
     default SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
             throws IOException {
         throw new UnsupportedOperationException("this swarm does not support published ports");
@@ -248,7 +250,10 @@ public interface Swarm {
      * @param network the service's network, or null to find the service by name only
      * @param published the ports to publish; if a published port number is omitted, the first free port starting at
      *     30000 is assigned
+     * @deprecated Use {@link #updateService(String, String, UnaryOperator)} with {@link
+     *     ServiceDefinition#published(List)}.
      */
+    @Deprecated(since = "0.4.0")
     default SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
         throw new UnsupportedOperationException("this swarm does not support published ports");
@@ -260,7 +265,9 @@ public interface Swarm {
      * @param network the service's network, or null to use the only network other than the ingress network
      * @param published the ports to publish; if a published port number is omitted, the first free port starting at
      *     30000 is assigned
+     * @deprecated Use {@link #createService(ServiceDefinition)}.
      */
+    @Deprecated(since = "0.4.0")
     default SwarmService createService(
             @Nullable String network,
             ServiceSpec service,

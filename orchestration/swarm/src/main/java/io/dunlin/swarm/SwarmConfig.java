@@ -183,23 +183,41 @@ public final class SwarmConfig {
 
     /**
      * Sets the drain timeout. When the node is closed, it waits up to this long for closed sockets to deliver their
-     * remaining data. See {@link NodeOptions#drainTimeout(Duration)}.
+     * remaining data.
+     *
+     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#drainTimeout(Duration)}.
      */
+    @Deprecated(since = "0.4.0")
     public SwarmConfig drainTimeout(Duration timeout) {
         return options(tuning.drainTimeout(timeout));
     }
 
-    /** Limits the total heap memory that the node uses for TCP buffers. See {@link NodeOptions#bufferLimit}. */
+    /**
+     * Limits the total heap memory that the node uses for TCP buffers.
+     *
+     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#bufferLimit(long)}.
+     */
+    @Deprecated(since = "0.4.0")
     public SwarmConfig bufferLimit(long bytes) {
         return options(tuning.bufferLimit(bytes));
     }
 
-    /** Sets the TLS port on which the node accepts links, and its proxy. See {@link NodeOptions#links(LinkOptions)}. */
+    /**
+     * Sets the TLS port on which the node accepts links, and its proxy.
+     *
+     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#links(LinkOptions)}.
+     */
+    @Deprecated(since = "0.4.0")
     public SwarmConfig links(LinkOptions links) {
         return options(tuning.links(links));
     }
 
-    /** Limits the traffic that the node relays for other members. See {@link NodeOptions#relay(RelayOptions)}. */
+    /**
+     * Limits the traffic that the node relays for other members.
+     *
+     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#relay(RelayOptions)}.
+     */
+    @Deprecated(since = "0.4.0")
     public SwarmConfig relay(RelayOptions limits) {
         return options(tuning.relay(limits));
     }

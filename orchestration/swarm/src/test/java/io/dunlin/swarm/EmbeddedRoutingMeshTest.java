@@ -44,10 +44,10 @@ class EmbeddedRoutingMeshTest {
     private static void publishWeb(SwarmNode manager) throws IOException {
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
         manager.swarm()
-                .createService(
-                        "backend",
-                        ServiceSpec.named("web").port(80),
-                        List.of(new PublishedPort(IpProtocol.TCP, IpAddress.parse(WORKER), PORT, 80, false)));
+                .createService(ServiceDefinition.of(ServiceSpec.named("web").port(80))
+                        .network("backend")
+                        .published(
+                                List.of(new PublishedPort(IpProtocol.TCP, IpAddress.parse(WORKER), PORT, 80, false))));
     }
 
     /** Attaches a backend of {@code web} that greets each client until the returned socket is closed. */
@@ -99,7 +99,7 @@ class EmbeddedRoutingMeshTest {
                         config("worker", WORKER).publishPorts(), manager.joinToken(SwarmRole.WORKER), MANAGER)) {
                     awaitGreeting();
 
-                    manager.swarm().publish("backend", "web", List.of());
+                    manager.swarm().updateService("backend", "web", web -> web.published(List.of()));
                     await(() -> worker.overlay().networks().isEmpty());
                     assertThatThrownBy(EmbeddedRoutingMeshTest::connect).isInstanceOf(ConnectException.class);
                 }

@@ -314,6 +314,7 @@ class ForgedIdentityTest {
         return network;
     }
 
+    @SuppressWarnings("deprecation") // Only this method takes managers that a test implements.
     private OverlayNode startNode(String name, int number, Managers link) throws IOException {
         GossipConfig gossip = GossipConfig.named(name).listen(PREFIX + number);
         NodeConfig config = NodeConfig.named(name)

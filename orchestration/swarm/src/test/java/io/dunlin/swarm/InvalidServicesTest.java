@@ -112,11 +112,12 @@ class InvalidServicesTest {
         part = new MemoryManagers(host, IpamConfig.defaults(), 4000)
                 .join("m", new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377), Role.MANAGER);
         gossip = SwarmGossip.of(part, host);
-        node = OverlayNode.start(
-                SwarmSettings.complete(NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
-                NodeOptions.DEFAULT,
-                new SwarmManagers(part, host),
-                new MemoryPlatform((_, _) -> true));
+        node = new SwarmManagers(part, host)
+                .startNode(
+                        SwarmSettings.complete(
+                                NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
+                        NodeOptions.DEFAULT,
+                        new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(part, host, node);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
         services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
@@ -136,7 +137,10 @@ class InvalidServicesTest {
     }
 
     private SwarmService create(String name, TaskSpec spec, Replicas replicas) throws IOException {
-        return swarm.createService("backend", ServiceSpec.named(name), List.of(), spec, replicas);
+        return swarm.createService(ServiceDefinition.of(ServiceSpec.named(name))
+                .network("backend")
+                .tasks(spec)
+                .replicas(replicas));
     }
 
     /** Commits a service without validation, as release 0.2.0 did. */
@@ -193,8 +197,8 @@ class InvalidServicesTest {
         assertRefused("CPU limit", () -> create("a", PROGRAM.cpus(Double.POSITIVE_INFINITY), one));
         assertRefused("memory reservation", () -> create("a", PROGRAM, one.reserve(0, Long.MAX_VALUE)));
         assertRefused("grace period", () -> PROGRAM.stop(null, Duration.ofSeconds(Long.MAX_VALUE)));
-        var never = new Replicas.Exchange(1, Duration.ofSeconds(Long.MAX_VALUE), false, false);
-        assertRefused("update delay", () -> create("a", PROGRAM, one.exchange(never)));
+        var never = Duration.ofSeconds(Long.MAX_VALUE);
+        assertRefused("update delay", () -> create("a", PROGRAM, one.update(UpdatePolicy.DEFAULT.delay(never))));
         assertRefused("image reference", () -> create("a", TaskSpec.image("nginx latest"), one));
         assertRefused("absolute path", () -> create("a", TaskSpec.image("a").directory("srv"), one));
         assertRefused(
@@ -222,9 +226,13 @@ class InvalidServicesTest {
     @Test
     void portsThatNoNodeCouldOpenAreRefused() throws IOException {
         ServiceSpec web = ServiceSpec.named("web");
-        assertRefused("data-path port", () -> swarm.createService(null, web, PublishedPort.parse("4000:53/udp")));
+        assertRefused(
+                "data-path port",
+                () -> swarm.createService(ServiceDefinition.of(web).published(PublishedPort.parse("4000:53/udp"))));
         PublishedPort any = PublishedPort.parse("target=80,mode=host").getFirst();
-        assertRefused("published twice", () -> swarm.createService(null, web, List.of(any, any)));
+        assertRefused(
+                "published twice",
+                () -> swarm.createService(ServiceDefinition.of(web).published(List.of(any, any))));
     }
 
     @Test
@@ -304,7 +312,8 @@ class InvalidServicesTest {
 
         isRunnerBroken = false;
         // A published port sends an update to every node, which avoids waiting for the next poll.
-        swarm.createService(null, ServiceSpec.named("second"), PublishedPort.parse("8080:80"));
+        swarm.createService(
+                ServiceDefinition.of(ServiceSpec.named("second")).published(PublishedPort.parse("8080:80")));
         awaitRunning("first", 1);
         await(() -> agent.failures().isEmpty());
         assertThat(log).filteredOn(line -> line.contains("a bug in the runner")).hasSize(1);

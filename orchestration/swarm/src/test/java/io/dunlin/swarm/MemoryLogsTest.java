@@ -49,8 +49,10 @@ class MemoryLogsTest {
         try (var memory = MemorySwarm.start().runs(new PlainRunner())) {
             Swarm swarm = memory.manager("h1").swarm();
             swarm.createNetwork(SwarmNetworkSpec.named("backend"));
-            swarm.createService(
-                    "backend", ServiceSpec.named("web"), List.of(), TaskSpec.of("plain", "x"), Replicas.of(1));
+            swarm.createService(ServiceDefinition.of(ServiceSpec.named("web"))
+                    .network("backend")
+                    .tasks(TaskSpec.of("plain", "x"))
+                    .replicas(Replicas.of(1)));
             await(() -> "there is no task", () -> !tasks(swarm).isEmpty());
             String task = tasks(swarm).getFirst().id();
 

@@ -9,7 +9,6 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkServices;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.Replicas.Exchange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -99,12 +98,10 @@ class MemoryTasksTest {
 
     private void create(Replicas replicas) throws IOException {
         manager.swarm()
-                .createService(
-                        "backend",
-                        ServiceSpec.named("web").port(PORT),
-                        List.of(),
-                        TaskSpec.of("greeter", "hello"),
-                        replicas);
+                .createService(ServiceDefinition.of(ServiceSpec.named("web").port(PORT))
+                        .network("backend")
+                        .tasks(TaskSpec.of("greeter", "hello"))
+                        .replicas(replicas));
     }
 
     /** Returns the number of backends known to the client's node. */
@@ -190,12 +187,10 @@ class MemoryTasksTest {
         await(this::tasksText, () -> running().size() == 3 && !nodes().contains("h3"));
         swarm.reconnect("h3");
         manager.swarm()
-                .createService(
-                        "backend",
-                        ServiceSpec.named("agent"),
-                        List.of(),
-                        TaskSpec.of("greeter", "agent"),
-                        Replicas.onEveryNode());
+                .createService(ServiceDefinition.of(ServiceSpec.named("agent"))
+                        .network("backend")
+                        .tasks(TaskSpec.of("greeter", "agent"))
+                        .replicas(Replicas.onEveryNode()));
         await(this::tasksText, () -> running("agent").size() == 3);
         manager.swarm().removeService(null, "agent");
         manager.swarm().removeService(null, "web");
@@ -205,8 +200,8 @@ class MemoryTasksTest {
     @Tag("slow")
     @Test
     void aFailedUpdateIsRolledBack() throws IOException {
-        var exchange = new Exchange(1, Duration.ZERO, true, true);
-        create(Replicas.of(2).exchange(exchange));
+        var policy = UpdatePolicy.DEFAULT.startFirst(true).failureAction(UpdatePolicy.FailureAction.ROLLBACK);
+        create(Replicas.of(2).update(policy));
         awaitAll(2, "hello");
         assertThatThrownBy(() -> manager.swarm().rollBack(null, "web")).hasMessageContaining("cannot be rolled back");
         manager.swarm()
@@ -214,7 +209,7 @@ class MemoryTasksTest {
                         null,
                         "web",
                         TaskSpec.of("greeter", "broken"),
-                        Replicas.of(2).exchange(exchange));
+                        Replicas.of(2).update(policy));
         await(
                 this::tasksText,
                 () -> tasks().stream().anyMatch(task -> task.spec().command().contains("broken")));
@@ -233,12 +228,10 @@ class MemoryTasksTest {
         Swarm api = manager.swarm();
         assertThatThrownBy(() -> api.createSecret("word", new byte[0])).hasMessageContaining("expected 1 to 512000");
         SwarmSecret secret = api.createSecret("word", "psst".getBytes(StandardCharsets.UTF_8));
-        api.createService(
-                "backend",
-                ServiceSpec.named("web").port(PORT),
-                List.of(),
-                TaskSpec.of("greeter", "hello").secret(TaskSecret.named("word")),
-                Replicas.of(3));
+        api.createService(ServiceDefinition.of(ServiceSpec.named("web").port(PORT))
+                .network("backend")
+                .tasks(TaskSpec.of("greeter", "hello").secret(TaskSecret.named("word")))
+                .replicas(Replicas.of(3)));
         Endpoint client =
                 manager.network("backend").attach(EndpointSpec.named("client").sockets());
         await(this::tasksText, () -> backends() == 3);

@@ -189,7 +189,7 @@ class RedeploymentTest {
         SwarmService first = deploy(WEB);
         runner.mayStop = new CompletableFuture<>(); // This holds the update back until the port is taken.
         update(first, _ -> changed("bad").replicas(Replicas.of(1).update(policy).rollback(QUICK)));
-        swarm.createService(null, ServiceSpec.named("other"), WEB.published());
+        swarm.createService(ServiceDefinition.of(ServiceSpec.named("other")).published(WEB.published()));
         runner.mayStop.complete(true);
 
         SwarmService restored = awaitUpdate(first.id(), UpdateStatus.State.ROLLBACK_COMPLETED);

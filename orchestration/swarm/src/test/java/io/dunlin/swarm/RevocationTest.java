@@ -180,7 +180,6 @@ class RevocationTest {
         var _ = membership.await(_ -> true, MINUTE);
         GossipConfig gossip = keep(SwarmGossip.of(membership, host)).config(address, address);
         NodeConfig node = SwarmSettings.complete(config.node(), membership, gossip);
-        return new Worker(
-                membership, keep(OverlayNode.start(node, config.options(), new SwarmManagers(membership, host))));
+        return new Worker(membership, keep(new SwarmManagers(membership, host).startNode(node, config.options())));
     }
 }

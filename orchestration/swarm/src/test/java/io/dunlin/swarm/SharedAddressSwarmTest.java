@@ -86,7 +86,10 @@ class SharedAddressSwarmTest {
         try (SwarmNode manager = SwarmNode.init(config("manager"))) {
             manager.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());
             var port = new PublishedPort(IpProtocol.TCP, IpAddress.parse(HOST), PUBLISHED, 80, false);
-            manager.swarm().createService("backend", ServiceSpec.named("web").port(80), List.of(port));
+            manager.swarm()
+                    .createService(ServiceDefinition.of(ServiceSpec.named("web").port(80))
+                            .network("backend")
+                            .published(List.of(port)));
             String token = manager.joinToken(SwarmRole.WORKER);
             try (SwarmNode ingress = SwarmNode.join(config("ingress").publishPorts(), token, HOST);
                     SwarmNode worker = SwarmNode.join(config("worker"), token, HOST);

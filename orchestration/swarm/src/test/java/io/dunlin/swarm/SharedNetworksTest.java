@@ -11,7 +11,6 @@ import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,8 +67,10 @@ class SharedNetworksTest {
 
     private void startTask() throws IOException {
         node.swarm()
-                .createService(
-                        "backend", ServiceSpec.named("job"), List.of(), TaskSpec.program("idle"), Replicas.of(1));
+                .createService(ServiceDefinition.of(ServiceSpec.named("job"))
+                        .network("backend")
+                        .tasks(TaskSpec.program("idle"))
+                        .replicas(Replicas.of(1)));
         await(() -> node.overlay().networks().stream()
                 .anyMatch(network -> network.endpoints().stream()
                         .anyMatch(each -> each.spec().name().startsWith("job"))));
@@ -126,7 +127,9 @@ class SharedNetworksTest {
 
     @Test
     void servicesReturnWhenTheApplicationReopensANetwork() throws IOException {
-        node.swarm().createService("backend", ServiceSpec.named("web").port(80), List.of());
+        node.swarm()
+                .createService(
+                        ServiceDefinition.of(ServiceSpec.named("web").port(80)).network("backend"));
         for (int i = 0; i < 2; i++) {
             try (OverlayNetwork network = node.network("backend")) {
                 var _ = network.attach(EndpointSpec.named("db" + i).inMemory());

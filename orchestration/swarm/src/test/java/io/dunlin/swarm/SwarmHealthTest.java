@@ -7,7 +7,6 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.Replicas.Exchange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +92,11 @@ class SwarmHealthTest {
     }
 
     private void create(String name, TaskSpec spec, Replicas replicas) throws IOException {
-        manager.swarm().createService("backend", ServiceSpec.named(name), List.of(), spec, replicas);
+        manager.swarm()
+                .createService(ServiceDefinition.of(ServiceSpec.named(name))
+                        .network("backend")
+                        .tasks(spec)
+                        .replicas(replicas));
     }
 
     @Test
@@ -137,7 +140,7 @@ class SwarmHealthTest {
 
     @Test
     void aPausedUpdateIsAProblemAlthoughAllReplicasRun() throws IOException {
-        Replicas startFirst = Replicas.of(2).exchange(new Exchange(1, Duration.ZERO, true, false));
+        Replicas startFirst = Replicas.of(2).update(UpdatePolicy.DEFAULT.startFirst(true));
         create("web", GOOD, startFirst);
         awaitHealthy(manager);
 

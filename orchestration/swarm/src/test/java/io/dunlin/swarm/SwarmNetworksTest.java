@@ -82,12 +82,14 @@ class SwarmNetworksTest {
     void theIngressNetworkCannotBeRemovedWhileAServiceUsesIt() throws IOException {
         Swarm managers = manager.swarm();
         managers.createNetwork(SHOP);
-        managers.createService("shop", ServiceSpec.named("web"), List.of(PublishedPort.tcp(8080, 80)));
+        managers.createService(ServiceDefinition.of(ServiceSpec.named("web"))
+                .network("shop")
+                .published(List.of(PublishedPort.tcp(8080, 80))));
         assertThatThrownBy(() -> managers.removeNetwork("ingress", true))
                 .hasMessageContaining("ingress network ingress is in use by service web, which publishes ports");
 
-        managers.publish("shop", "web", List.of());
-        managers.createService("ingress", ServiceSpec.named("db"), List.of());
+        managers.updateService("shop", "web", web -> web.published(List.of()));
+        managers.createService(ServiceDefinition.of(ServiceSpec.named("db")).network("ingress"));
         assertThatThrownBy(() -> managers.removeNetwork("ingress", true)).hasMessageContaining("in use by service db");
 
         managers.removeService("ingress", "db");

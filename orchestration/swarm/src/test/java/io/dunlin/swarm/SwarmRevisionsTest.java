@@ -57,12 +57,12 @@ class SwarmRevisionsTest {
         member = new MemoryManagers(host, IpamConfig.defaults(), 4789)
                 .join("m", new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377), Role.MANAGER);
         gossip = SwarmGossip.of(member, host);
-        node = OverlayNode.start(
-                SwarmSettings.complete(
-                        NodeConfig.named("m").dataPath(ADDRESS), member, gossip.config(ADDRESS, ADDRESS)),
-                NodeOptions.DEFAULT,
-                new SwarmManagers(member, host),
-                new MemoryPlatform((_, _) -> true));
+        node = new SwarmManagers(member, host)
+                .startNode(
+                        SwarmSettings.complete(
+                                NodeConfig.named("m").dataPath(ADDRESS), member, gossip.config(ADDRESS, ADDRESS)),
+                        NodeOptions.DEFAULT,
+                        new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(member, host, node);
         Ingress.create(member.requireManager(), host);
     }

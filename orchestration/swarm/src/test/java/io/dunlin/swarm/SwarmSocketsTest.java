@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.testkit.Await;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -34,7 +35,7 @@ class SwarmSocketsTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE);
         return SwarmConfig.of(node, directory.resolve("host" + host))
-                .drainTimeout(Duration.ofMinutes(1))
+                .options(NodeOptions.DEFAULT.drainTimeout(Duration.ofMinutes(1)))
                 .listen(address);
     }
 

@@ -11,6 +11,7 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -47,11 +48,14 @@ class SwarmTokenTest {
     private SwarmConfig lasting(int host) {
         return SwarmConfig.of(node(host).port(14789), directory.resolve("host" + host))
                 .listen("127.0.163." + host)
-                .links(LinkOptions.DEFAULT.noProxy());
+                .options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
     }
 
     private static SwarmNode join(String token) throws IOException {
-        return SwarmNode.join(SwarmConfig.temporary(node(2)).links(LinkOptions.DEFAULT.noProxy()), token, MANAGER);
+        return SwarmNode.join(
+                SwarmConfig.temporary(node(2)).options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy())),
+                token,
+                MANAGER);
     }
 
     @BeforeEach

@@ -50,7 +50,10 @@ class SwarmWatchTest {
             swarm.createNetwork(SwarmNetworkSpec.named("backend"));
             swarm.createSecret("password", new byte[] {1});
             swarm.createConfig("page", new byte[] {1}, Map.of());
-            swarm.createService("backend", ServiceSpec.named("web"), List.of(), TaskSpec.image("a"), Replicas.of(1));
+            swarm.createService(ServiceDefinition.of(ServiceSpec.named("web"))
+                    .network("backend")
+                    .tasks(TaskSpec.image("a"))
+                    .replicas(Replicas.of(1)));
             swarm.updateService(null, "web", web -> web.replicas(Replicas.of(0)));
             swarm.updateService(null, "web", web -> web.label("a", "b"));
             swarm.updateService(null, "web", web -> web.tasks(TaskSpec.image("b")));

@@ -7,6 +7,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -29,13 +30,14 @@ class TemporaryNodeTest {
     }
 
     private static SwarmConfig temporary(int host) {
-        return SwarmConfig.temporary(node(host)).links(LinkOptions.DEFAULT.noProxy());
+        return SwarmConfig.temporary(node(host)).options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
     }
 
     @Test
     void aTemporaryNodeUsesAnAttachableNetworkAndLeavesNothingBehind(@TempDir Path directory) throws Exception {
-        var config =
-                SwarmConfig.of(node(1).port(14789), directory).listen(MANAGER).links(LinkOptions.DEFAULT.noProxy());
+        var config = SwarmConfig.of(node(1).port(14789), directory)
+                .listen(MANAGER)
+                .options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
         try (SwarmNode manager = SwarmNode.init(config)) {
             Swarm swarm = manager.swarm();
             swarm.createNetwork(SwarmNetworkSpec.named("backend").encrypted());

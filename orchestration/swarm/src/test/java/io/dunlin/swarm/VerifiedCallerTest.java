@@ -10,6 +10,7 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.WorkloadEndpoints;
@@ -59,7 +60,8 @@ class VerifiedCallerTest {
                             SwarmTokenSpec.named("ci").network("secret").label("team", "ops"))
                     .secret()
                     .orElseThrow();
-            SwarmConfig temporary = SwarmConfig.temporary(node(3)).links(LinkOptions.DEFAULT.noProxy());
+            SwarmConfig temporary =
+                    SwarmConfig.temporary(node(3)).options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
             try (SwarmNode guest = SwarmNode.join(temporary, token, PREFIX + 1)) {
                 Endpoint scoped = guest.network("secret").attach(client("scoped"), OPS);
                 OverlayNetwork secret = manager.network("secret");
@@ -157,7 +159,7 @@ class VerifiedCallerTest {
     private SwarmConfig lasting(int host) {
         return SwarmConfig.of(node(host), directory.resolve("host" + host))
                 .listen(PREFIX + host)
-                .links(LinkOptions.DEFAULT.noProxy())
+                .options(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()))
                 .runs(new Listeners());
     }
 

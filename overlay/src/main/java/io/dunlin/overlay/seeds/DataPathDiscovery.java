@@ -88,6 +88,7 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
     }
 
     /** The member uses links like the node itself, because behind NAT no other member could send it the tables. */
+    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     private static Gossip start(GossipConfig config, LinkOptions links) throws IOException {
         return Gossip.startRouted(
                 config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)));

@@ -27,8 +27,7 @@ class PublishedModulesTest {
     private static final String BOM = "packaging/bom";
 
     /** The elements that a module inherits from its parent, if it has one. */
-    private static final List<String> INHERITED = List.of(
-            "licenses/license/name", "licenses/license/url");
+    private static final List<String> INHERITED = List.of("licenses/license/name", "licenses/license/url");
 
     private static final List<String> OWN = List.of("name", "description");
 
@@ -96,6 +95,6 @@ class PublishedModulesTest {
                 .containsExactly("description");
         assertThat(missing(parse("<project><name>x</name><description> </description></project>")))
                 .contains("description", "licenses/license/name")
-.doesNotContain("name");
+                .doesNotContain("name");
     }
 }

@@ -15,6 +15,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.MemorySwarm;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmNetworkSpec;
@@ -108,7 +109,8 @@ class HealthyLogTest {
             node.network(NETWORK).attach(EndpointSpec.named("client").inMemory());
             node.swarm().createService(NETWORK, ServiceSpec.named("web"));
             await(() -> count("service web: ") == 1);
-            node.swarm().updateService(NETWORK, "web", old -> old.spec(old.spec().preferLocal()));
+            node.swarm()
+                    .updateService(NETWORK, "web", old -> old.spec(old.spec().preferLocal()));
             await(() -> count("service web: ") == 2);
             assertThat(count(STOPPED)).isZero();
 
@@ -143,7 +145,10 @@ class HealthyLogTest {
 
     private void createAndUpdateService(Swarm swarm, int replicas) throws IOException {
         swarm.createNetwork(SwarmNetworkSpec.named(NETWORK).encrypted());
-        swarm.createService(NETWORK, ServiceSpec.named("web"), List.of(), TaskSpec.of("test", "v1"), Replicas.of(replicas));
+        swarm.createService(ServiceDefinition.of(ServiceSpec.named("web"))
+                .network(NETWORK)
+                .tasks(TaskSpec.of("test", "v1"))
+                .replicas(Replicas.of(replicas)));
         await(() -> runner.running.size() == replicas);
         swarm.updateTasks(NETWORK, "web", TaskSpec.of("test", "v2"), Replicas.of(replicas));
         await(() -> runner.running.stream().filter("v2"::equals).count() == replicas);
@@ -163,7 +168,9 @@ class HealthyLogTest {
     }
 
     private static OverlayNode plainNode(int host) throws IOException {
-        var gossip = GossipConfig.named("n" + host).listen(address(host)).join(address(1))
+        var gossip = GossipConfig.named("n" + host)
+                .listen(address(host))
+                .join(address(1))
                 .encrypted(KeyRing.of(new byte[32]));
         return OverlayNode.start(nodeConfig(host).gossip(gossip));
     }
@@ -190,7 +197,8 @@ class HealthyLogTest {
 
         @Override
         public RunningTask start(TaskOrder task) throws IOException {
-            Endpoint endpoint = task.network().attach(EndpointSpec.named(task.name()).inMemory());
+            Endpoint endpoint =
+                    task.network().attach(EndpointSpec.named(task.name()).inMemory());
             String command = task.spec().command().getFirst();
             var exitCode = new CompletableFuture<Integer>();
             running.add(command);

@@ -233,11 +233,10 @@ public final class SwarmMembership implements Closeable {
             complete = complete.keys(complete.keys().ringFile(SwarmSettings.usableRing(directory, settings.log())));
         }
         var managers = new SwarmManagers(membership, host);
-        OverlayNode node = OverlayNode.start(
+        OverlayNode node = managers.startNode(
                 complete,
                 options.gateway(options.gateway().closePort(settings.listen().port()))
-                        .ports(portPolicy(config, options.ports(), advertise)),
-                managers);
+                        .ports(portPolicy(config, options.ports(), advertise)));
         managers.enforceRulesOn(node, settings.log());
         return node;
     }

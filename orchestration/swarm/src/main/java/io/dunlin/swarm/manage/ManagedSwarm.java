@@ -205,16 +205,18 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmService createService(@Nullable String network, ServiceSpec service) throws IOException {
-        return createService(network, service, List.of());
+        return createService(ServiceDefinition.of(service).network(network));
     }
 
     @Override
+    @Deprecated
     public SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
             throws IOException {
         return createService(ServiceDefinition.of(service).network(network).published(published));
     }
 
     @Override
+    @Deprecated
     public SwarmService createService(
             @Nullable String network,
             ServiceSpec service,
@@ -322,6 +324,7 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
+    @Deprecated
     public SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
         var _ = member.requireManager();

@@ -7,14 +7,18 @@ import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -50,6 +54,17 @@ public final class SwarmManagers implements Managers {
     public SwarmManagers(ClusterMember membership, Host host) {
         this.membership = membership;
         this.host = host;
+    }
+
+    /** Starts the node that these managers serve. */
+    public OverlayNode startNode(NodeConfig config, NodeOptions options) throws IOException {
+        return startNode(config, options, Platform.choose(config));
+    }
+
+    /** Starts the node that these managers serve, on the given platform. */
+    @SuppressWarnings("deprecation") // The method is deprecated for applications, and exists for this caller.
+    public OverlayNode startNode(NodeConfig config, NodeOptions options, Platform platform) throws IOException {
+        return OverlayNode.start(config, options, this, platform);
     }
 
     /**

@@ -139,12 +139,12 @@ class TaskAgentTest {
     @BeforeEach
     void startAgent() throws IOException {
         gossip = SwarmGossip.of(swarm.leader, Host.of(Clock.systemUTC(), new SecureRandom()));
-        node = OverlayNode.start(
+        // The node has periodic work of its own, which must not count as a sleep of the agent.
+        var managers = new SwarmManagers(swarm.leader, Host.of(Clock.systemUTC(), new SecureRandom()));
+        node = managers.startNode(
                 SwarmSettings.complete(
                         NodeConfig.named("a").dataPath(ADDRESS), swarm.leader, gossip.config(ADDRESS, ADDRESS)),
                 NodeOptions.DEFAULT,
-                // The node has periodic work of its own, which must not count as a sleep of the agent.
-                new SwarmManagers(swarm.leader, Host.of(Clock.systemUTC(), new SecureRandom())),
                 new MemoryPlatform((_, _) -> true));
         network = node.network(NetworkSpec.named(SteppedSwarm.NETWORK));
         var _ = network.service(ServiceSpec.named(SteppedSwarm.SERVICE).dnsRoundRobin());

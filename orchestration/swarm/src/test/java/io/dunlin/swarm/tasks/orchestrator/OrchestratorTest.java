@@ -21,6 +21,7 @@ import io.dunlin.cluster.state.TokenEntry;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.tasks.SteppedSwarm;
@@ -115,8 +116,13 @@ class OrchestratorTest {
     }
 
     private static Replicas updatedOneByOne(Duration delay, boolean isStartFirst, boolean isRolledBack) {
-        Replicas replicas = Replicas.of(3).exchange(new Replicas.Exchange(1, delay, isStartFirst, isRolledBack));
-        return replicas.update(replicas.update().monitor(Duration.ZERO));
+        return Replicas.of(3)
+                .update(UpdatePolicy.DEFAULT
+                        .delay(delay)
+                        .startFirst(isStartFirst)
+                        .monitor(Duration.ZERO)
+                        .failureAction(
+                                isRolledBack ? UpdatePolicy.FailureAction.ROLLBACK : UpdatePolicy.FailureAction.PAUSE));
     }
 
     @Test
