@@ -33,6 +33,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
@@ -150,13 +151,19 @@ public final class Overlay implements Closeable {
      * Returns the workload at the other end of a connection. Ask when the connection is accepted, because an address can
      * later be allocated to another workload.
      *
-     * @return empty for a client of a published port, and for a socket whose local address is not this program's on the
-     *     overlay
+     * @return empty for a client of a published port, for a socket of the host or of another overlay, and after a reset
      */
     public Optional<Caller> caller(Socket socket) {
-        return endpoint().spec().addresses().contains(IpAddress.of(socket.getLocalAddress()))
-                ? caller(socket.getRemoteSocketAddress())
-                : Optional.empty();
+        if (!(socket.getRemoteSocketAddress() instanceof InetSocketAddress remote)) {
+            return Optional.empty();
+        }
+        // Another network can have the same addresses, so the connection must be one of this endpoint's.
+        IpAddress local = IpAddress.of(socket.getLocalAddress());
+        int localPort = socket.getLocalPort();
+        boolean isOurs = endpoint()
+                .socketHost()
+                .withTcp(tcp -> tcp.hasConnection(local, localPort, IpAddress.of(remote.getAddress()), remote.getPort()));
+        return isOurs ? caller(remote) : Optional.empty();
     }
 
     /**
@@ -232,8 +239,9 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Sets the network, which is created if it does not exist. In a swarm, a manager must create it as attachable. The
-         * default is the only network, or else {@code overlay}.
+         * Sets the network, which is created if it does not exist. The default is the only network, or else
+         * {@code overlay}. In a swarm, a manager must create it as attachable, and only a temporary node may omit it, if
+         * there is just one such network.
          */
         public Builder network(String networkName) {
             network = Optional.of(MemberValues.network(networkName));
@@ -258,7 +266,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Sets the cluster's key, which is 16, 24 or 32 random bytes. Whoever has it can join. The array is copied. */
+        /** Sets the cluster's key, which is 16, 24 or 32 random bytes. Any host that has it can join. The array is copied. */
         public Builder key(byte[] bytes) {
             if (!KeyRing.isKeyLength(bytes.length)) {
                 throw new IllegalArgumentException(
@@ -337,7 +345,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Sets how long {@link #start} waits for the cluster. The default is 30 seconds. Waits under 2.5 seconds never fail. */
+        /** Sets how long {@link #start} waits for the cluster. The default is 30 seconds. A step that takes less than 2.5 seconds never times out. */
         public Builder timeout(Duration limit) {
             if (limit.isNegative()) {
                 throw new IllegalArgumentException("timeout must not be negative: " + limit);
@@ -371,7 +379,7 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Joins the cluster, and blocks until the running peers can reach the program. If it fails, nothing is left running.
+         * Joins the cluster, and blocks until the running peers can reach the program. If it fails, it stops the node.
          *
          * @throws IllegalArgumentException if the settings are incomplete or contradictory, or a file is unusable
          * @throws InterruptedIOException if the thread is interrupted
@@ -389,7 +397,7 @@ public final class Overlay implements Closeable {
                     key,
                     token,
                     state,
-                    new NetworkSettings(network, List.copyOf(subnets), !allowsPlaintext, hasMulticast),
+                    networkSettings(),
                     new NodeTuning(config, UnaryOperator.identity(), options),
                     Optional.empty(),
                     false,
@@ -413,6 +421,10 @@ public final class Overlay implements Closeable {
             }
         }
 
+        private NetworkSettings networkSettings() {
+            return new NetworkSettings(network, List.copyOf(subnets), !allowsPlaintext, hasMulticast);
+        }
+
         private void checkCombination() {
             if (token.isPresent() && (key.isPresent() || !subnets.isEmpty() || !rules.isEmpty())) {
                 throw new IllegalArgumentException(
@@ -421,6 +433,7 @@ public final class Overlay implements Closeable {
             if (!rules.isEmpty() && service.isEmpty()) {
                 throw new IllegalArgumentException("allowFrom sets the access rules of a service: add service(NAME)");
             }
+            var _ = networkSettings().spec("default"); // This checks the subnets against each other.
             if (join.size() > MemberValues.MAX_JOIN) {
                 throw new IllegalArgumentException("join has " + join.size() + " addresses: the maximum is "
                         + MemberValues.MAX_JOIN + ", and a few are enough");

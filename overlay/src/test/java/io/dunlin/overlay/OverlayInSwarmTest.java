@@ -90,6 +90,16 @@ class OverlayInSwarmTest {
     }
 
     @Test
+    void aMemberWithAStateDirectoryMustNameItsNetwork() throws IOException {
+        Overlay.Builder member = program("web", 2).token(manager.joinToken(SwarmRole.WORKER));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(member.state(directory.resolve("web"))::start)
+                .withMessageContaining("network(");
+        assertThat(swarm.members()).hasSize(1);
+    }
+
+    @Test
     void aRefusedTokenFailsWithoutWaiting() throws IOException {
         String revoked = scopedToken();
         swarm.revokeToken("ci");

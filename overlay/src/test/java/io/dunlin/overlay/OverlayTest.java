@@ -113,6 +113,25 @@ class OverlayTest {
     }
 
     @Test
+    void aSocketOfAnotherOverlayWithTheSameAddressesHasNoCaller() throws IOException {
+        try (Overlay web = program("web", 1).subnet("10.231.0.0/24").start();
+                Overlay other = program("other", 2).subnet("10.231.0.0/24").start();
+                ServerSocket listener = other.serverSocketFactory().createServerSocket(80);
+                Socket _ = other.socketFactory().createSocket("other", 80);
+                Socket accepted = listener.accept()) {
+            assertThat(other.address()).isEqualTo(web.address());
+            assertThat(other.caller(accepted).orElseThrow().endpoint()).isEqualTo("other");
+            assertThat(web.caller(accepted)).isEmpty();
+        }
+    }
+
+    @Test
+    void contradictorySubnetsAreRefusedBeforeTheNodeStarts() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(program("web", 1).subnet("10.1.0.0/24").subnet("10.2.0.0/24")::start);
+    }
+
+    @Test
     void aSocketOfTheHostHasNoCallerWhateverItsRemoteAddress() throws IOException {
         try (Overlay web = program("web", 1).start();
                 Socket onHost = new Socket() {

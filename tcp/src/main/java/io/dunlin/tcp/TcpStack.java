@@ -182,6 +182,11 @@ public final class TcpStack {
         }
     }
 
+    /** Returns whether a connection with this four-tuple exists, in any state. */
+    public boolean hasConnection(IpAddress local, int ownPort, IpAddress remote, int port) {
+        return connections.get(new FourTuple(local, ownPort, remote, port)) != null;
+    }
+
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
     private @Nullable FourTuple findFreePort(IpAddress local, IpAddress remote, int port) {
         int first = random.nextInt(EphemeralPorts.COUNT);

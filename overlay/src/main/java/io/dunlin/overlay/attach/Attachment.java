@@ -12,7 +12,9 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.swarm.assembly.SwarmJoin;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -85,7 +87,7 @@ final class Attachment implements Closeable {
     }
 
     /** Blocks until the endpoint is attached and its service exists. */
-    Endpoint attach(EndpointSpec wanted) throws InterruptedException {
+    Endpoint attach(EndpointSpec wanted) throws JoinRefusedException, InterruptedException {
         progress.blockedBy(
                 hasManagers
                         ? "no manager of the swarm has allocated an address"
@@ -105,6 +107,9 @@ final class Attachment implements Closeable {
             } catch (IOException | IllegalStateException e) {
                 if (isGuest && e instanceof IllegalStateException) {
                     throw new BadInput(e);
+                }
+                if (e.getCause() instanceof IOException cause && SwarmJoin.isRejection(cause)) {
+                    throw new JoinRefusedException(OneLine.of(e), e); // The node has been removed since it joined.
                 }
                 progress.retryAfter(OneLine.of(e));
             }

@@ -40,6 +40,9 @@ final class SwarmCluster implements Cluster {
     private static final String CREATE_NETWORK =
             "create one on a manager with \"overlay-node network create --attachable NAME\"";
 
+    /** A manager that lags behind the leader rejects a token that has just been created. Four attempts take a second. */
+    private static final int TOLERATED_REJECTIONS = 4;
+
     private final JoinSettings settings;
     private final Optional<Path> directory;
     private final Optional<NodeSetup> file;
@@ -47,6 +50,7 @@ final class SwarmCluster implements Cluster {
     private final Resources resources;
 
     private volatile @Nullable SwarmMembership membership;
+    private int rejections; // confined to the starting thread
 
     SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
         this.settings = settings;
@@ -62,6 +66,11 @@ final class SwarmCluster implements Cluster {
             throw new BadInput(directory.orElseThrow()
                     + " belongs to a member of a swarm, whose managers decide on keys and subnets: remove "
                     + settings.wording().option("key-file") + " and subnet, or choose another state directory");
+        }
+        if (directory.isPresent() && settings.network().name().isEmpty()) {
+            // Otherwise each restart would need a manager, and would fail once the swarm has a second network.
+            throw new BadInput("a member of a swarm with a state directory must name its network: add "
+                    + settings.wording().option("network", "NAME"));
         }
         boolean isMember = directory.isPresent() && SwarmMembership.exists(directory.get());
         SwarmMembership opened = isMember ? resume() : join();
@@ -144,7 +153,7 @@ final class SwarmCluster implements Cluster {
         if (SwarmJoin.isLocalFailure(failure)) {
             throw failure;
         }
-        if (SwarmJoin.isRejection(failure)) {
+        if (SwarmJoin.isRejection(failure) && ++rejections > TOLERATED_REJECTIONS) {
             throw new JoinRefusedException("cannot join the swarm: " + OneLine.of(failure), failure);
         }
         progress.retryAfter(settings.wording().swarmUnreachable(OneLine.of(failure)));

@@ -7,6 +7,7 @@ import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
@@ -196,7 +197,7 @@ public final class Memberships {
 
     private static Admitted requestAdmission(Collection<InetSocketAddress> managers, ManagerSelector.Call<Member> join)
             throws IOException {
-        IOException last = new IOException("no manager address was given");
+        IOException last = null;
         for (InetSocketAddress each : managers) {
             try {
                 return new Admitted(
@@ -206,11 +207,12 @@ public final class Memberships {
                 throw e;
             } catch (IOException e) {
                 // Retrying with the next manager is safe: the key pair is the same, so the node gets the same ID even
-                // if this manager already admitted it.
-                last = e;
+                // if this manager already admitted it. A manager of another swarm is a permanent failure, so it must not
+                // hide a temporary one.
+                last = last != null && e instanceof UntrustedPeerException ? last : e;
             }
         }
-        throw last;
+        throw last == null ? new IOException("no manager address was given") : last;
     }
 
     /** Returns whether a directory contains the files of a swarm member. */

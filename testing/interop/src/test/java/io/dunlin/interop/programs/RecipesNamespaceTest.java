@@ -65,6 +65,7 @@ class RecipesNamespaceTest {
             Child shop = servers.java(
                             classPath,
                             "com.example.recipes.Shop",
+                            "--spring.main.cloud-platform=kubernetes", // This makes Spring accept forwarding headers.
                             "--shop.key=" + network.keyFile(servers),
                             "--shop.join=" + first.address())
                     .options(NATIVE_ACCESS)

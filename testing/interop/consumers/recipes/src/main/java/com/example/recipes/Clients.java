@@ -55,7 +55,7 @@ public final class Clients {
                 .dns(overlay::resolve)
                 .proxy(Proxy.NO_PROXY)
                 .build();
-        var greeting = new Request.Builder().url("http://shop:8080/");
+        var greeting = new Request.Builder().url("http://shop:8080/").header("X-Forwarded-For", overlay.resolve("db").getFirst().getHostAddress());
         try (var response = client.newCall(greeting.build()).execute()) {
             System.out.println("spring: " + response.body().string());
         }

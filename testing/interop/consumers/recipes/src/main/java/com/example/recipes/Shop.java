@@ -6,8 +6,8 @@ import io.dunlin.node.Caller;
 import io.dunlin.overlay.Overlay;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import org.eclipse.jetty.ee11.servlet.ServletContextRequest;
 import org.eclipse.jetty.server.Connector;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
@@ -40,7 +40,8 @@ public class Shop {
     record Greetings(Overlay overlay) {
         @GetMapping("/")
         String greet(HttpServletRequest request) {
-            var remote = new InetSocketAddress(request.getRemoteAddr(), request.getRemotePort());
+            var remote = ServletContextRequest.getServletContextRequest(request)
+                    .getConnectionMetaData().getConnection().getEndPoint().getRemoteSocketAddress();
             return "Hello, " + overlay.caller(remote).map(Caller::endpoint).orElse("outside");
         }
     }
