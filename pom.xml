@@ -641,6 +641,31 @@
       </build>
     </profile>
     <profile>
+      <!-- Runs the tests on another JDK. They get one carrier, so that a virtual thread that is pinned stops the others.
+               mvn -Dtests.java.home=$(tools/fetch-jdk 21) -pl node -am verify -->
+      <id>other-jdk</id>
+      <activation>
+        <property>
+          <name>tests.java.home</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <jvm>${tests.java.home}/bin/java</jvm>
+              <systemPropertyVariables>
+                <jdk.virtualThreadScheduler.parallelism>1</jdk.virtualThreadScheduler.parallelism>
+                <jdk.virtualThreadScheduler.maxPoolSize>1</jdk.virtualThreadScheduler.maxPoolSize>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs only the tests tagged "slow": those that take more than a few seconds.
                mvn -Pslow verify -->
       <id>slow</id>

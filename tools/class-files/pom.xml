@@ -89,4 +89,18 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The tests of this tool are not lowered, so they need the build's JDK. -->
+      <id>other-jdk</id>
+      <activation>
+        <property>
+          <name>tests.java.home</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>
