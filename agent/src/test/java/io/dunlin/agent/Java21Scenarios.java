@@ -228,7 +228,7 @@ public final class Java21Scenarios {
         Thread.currentThread().interrupt();
         executor.close();
         note(Thread.interrupted(), executor.isTerminated());
-        attempt(() -> executor.submit(() -> 1));
+        attempt(() -> executor.submit(() -> 1).get());
     }
 
     public void futures() {
