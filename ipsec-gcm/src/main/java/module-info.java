@@ -6,7 +6,8 @@
 module io.dunlin.ipsec {
     requires transitive io.dunlin.vxlan;
     requires static transitive org.jspecify;
-    // Only a JDK without ML-KEM needs it. It is a security provider, so the JVM resolves it if it is on the module path.
+    // Only a JDK without ML-KEM needs it. It is a security provider, so the JVM resolves it if it is on the module
+    // path.
     requires static org.bouncycastle.provider;
 
     exports io.dunlin.ipsec;

@@ -37,8 +37,8 @@ class TokenCommandTest {
     @BeforeAll
     static void start() throws IOException {
         NodeConfig node = NodeConfig.named("m1").dataPath(ADDRESS).underlayMtu(1500);
-        manager = SwarmNode.init(
-                SwarmConfig.of(node, directory.resolve("state")).listen(ADDRESS));
+        manager =
+                SwarmNode.init(SwarmConfig.of(node, directory.resolve("state")).listen(ADDRESS));
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
         loop = new ReconcileLoop();
         var control = new SwarmControl(manager.swarm(), () -> true);

@@ -128,7 +128,8 @@ class DaemonTest {
     @Test
     void aFailedStartLeavesNothingBehind() throws IOException {
         Path file = write(1, 1500, BACKEND);
-        try (var _ = new DatagramSocket(NodeConfig.VXLAN_PORT, IpAddress.parse("127.0.99.1").toInetAddress())) {
+        try (var _ = new DatagramSocket(
+                NodeConfig.VXLAN_PORT, IpAddress.parse("127.0.99.1").toInetAddress())) {
             assertThatThrownBy(() -> start(file))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("4789");

@@ -170,7 +170,8 @@ class CallerTest {
 
             Optional<Caller> before = there.caller(IpAddress.parse("10.0.0.13").toInetAddress());
             there.services().drain("worker", Duration.ofMinutes(1));
-            assertThat(there.caller(IpAddress.parse("fd00:a::13").toInetAddress())).isSameAs(before);
+            assertThat(there.caller(IpAddress.parse("fd00:a::13").toInetAddress()))
+                    .isSameAs(before);
         }
         await(() -> callerAt("10.0.0.13").isEmpty());
     }

@@ -193,7 +193,8 @@ class PacketCaptureTest {
         Path file = directory.resolve("web.pcapng");
         try (PacketCapture capture = onWest.capture(CaptureOptions.DEFAULT);
                 var listener = db.serverSocketFactory().createServerSocket(7000);
-                Socket client = web.socketFactory().createSocket(IpAddress.parse("10.0.0.3").toInetAddress(), 7000);
+                Socket client = web.socketFactory()
+                        .createSocket(IpAddress.parse("10.0.0.3").toInetAddress(), 7000);
                 Socket server = listener.accept()) {
             transfer(client, server, data);
             transfer(server, client, data);

@@ -74,8 +74,8 @@ final class RelayCapture {
     }
 
     RelayCapture(NamespaceLab lab, String relay) throws IOException {
-        relayAddress =
-                ByteBuffer.wrap(IpAddress.parse(relay).toInetAddress().getAddress()).getInt();
+        relayAddress = ByteBuffer.wrap(IpAddress.parse(relay).toInetAddress().getAddress())
+                .getInt();
         frames = new FrameCapture(lab, "--immediate-mode -B 16384 ip and udp 2>/dev/null", this::keep);
     }
 

@@ -162,7 +162,8 @@ public final class Overlay implements Closeable {
         int localPort = socket.getLocalPort();
         boolean isOurs = endpoint()
                 .socketHost()
-                .withTcp(tcp -> tcp.hasConnection(local, localPort, IpAddress.of(remote.getAddress()), remote.getPort()));
+                .withTcp(tcp ->
+                        tcp.hasConnection(local, localPort, IpAddress.of(remote.getAddress()), remote.getPort()));
         return isOurs ? caller(remote) : Optional.empty();
     }
 

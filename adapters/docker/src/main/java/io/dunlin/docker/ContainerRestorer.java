@@ -82,8 +82,9 @@ final class ContainerRestorer {
         attachments.stream()
                 .collect(Collectors.groupingBy(Attachment::sandbox))
                 .values()
-                .forEach(container ->
-                        BlockingThreads.builder().name("docker-restore").start(RestartingLoop.of(() -> restore(container))));
+                .forEach(container -> BlockingThreads.builder()
+                        .name("docker-restore")
+                        .start(RestartingLoop.of(() -> restore(container))));
     }
 
     private String networkName(Attachment joined) {

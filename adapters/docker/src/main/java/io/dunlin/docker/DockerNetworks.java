@@ -141,8 +141,9 @@ final class DockerNetworks {
     /** Rejoins the networks that existed before the node started. Does not block. */
     void restore() {
         state.networks()
-                .forEach(network ->
-                        BlockingThreads.builder().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network))));
+                .forEach(network -> BlockingThreads.builder()
+                        .name("docker-network")
+                        .start(RestartingLoop.of(() -> keepJoined(network))));
     }
 
     /** Keeps a network from being reported as idle until {@link #endReservation} is called. */

@@ -23,8 +23,8 @@ import java.util.Set;
  * @param broadcasts the broadcast addresses of its networks
  */
 record LocalHost(Set<InetAddress> addresses, List<InetAddress> external, Set<InetAddress> broadcasts) {
-    static final LocalHost UNKNOWN =
-            new LocalHost(Set.of(), List.of(), Set.of(IpAddress.parse("255.255.255.255").toInetAddress()));
+    static final LocalHost UNKNOWN = new LocalHost(
+            Set.of(), List.of(), Set.of(IpAddress.parse("255.255.255.255").toInetAddress()));
 
     /** Subnets with a longer prefix have no broadcast address (RFC 3021). */
     private static final int MAX_BROADCAST_PREFIX = 30;

@@ -23,7 +23,8 @@ import java.util.Optional;
 final class SocketRouter {
     static final InetAddress WILDCARD = new InetSocketAddress(0).getAddress();
 
-    private static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
+    private static final InetAddress IPV4_LOOPBACK =
+            IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final Overlay overlay;
     private final Routing routing;

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class SwarmAddressesTest {
     @Test
     void theListenAddressMayBeAnInterfaceWithAPort() throws IOException {
-        String loopback = NetworkInterface.getByInetAddress(IpAddress.parse("127.0.0.1").toInetAddress())
+        String loopback = NetworkInterface.getByInetAddress(
+                        IpAddress.parse("127.0.0.1").toInetAddress())
                 .getName();
 
         assertThat(SwarmAddresses.choose(null, loopback + ":2378", null, null).listen())

@@ -46,8 +46,7 @@ class LinkLimitsTest {
         Link established = a.dial(home.plainPort).get();
         next(home.opened);
         for (int i = 0; i < 20; i++) {
-            resources.add(
-                    new Socket(LinkedMember.loopback(), home.tlsPort.port(), literal("127.0.0.2"), 0));
+            resources.add(new Socket(LinkedMember.loopback(), home.tlsPort.port(), literal("127.0.0.2"), 0));
         }
         await(() -> home.count(LinkCounter.REFUSED_TOO_MANY) == 16);
 

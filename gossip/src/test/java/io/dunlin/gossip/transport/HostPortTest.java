@@ -50,8 +50,7 @@ class HostPortTest {
         assertThat(HostPort.parse("a.b:80", 0)).hasToString("a.b:80");
         assertThat(HostPort.text(new InetSocketAddress(literal("127.0.0.1"), 1)))
                 .isEqualTo("127.0.0.1:1");
-        assertThat(HostPort.text(new InetSocketAddress(literal("::1"), 1)))
-                .isEqualTo("[0:0:0:0:0:0:0:1]:1");
+        assertThat(HostPort.text(new InetSocketAddress(literal("::1"), 1))).isEqualTo("[0:0:0:0:0:0:0:1]:1");
         assertThat(HostPort.text(InetSocketAddress.createUnresolved("a.b", 1))).isEqualTo("a.b:1");
     }
 }

@@ -18,7 +18,6 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.HexFormat;
 import javax.crypto.DecapsulateException;
-import javax.crypto.KEM;
 import javax.crypto.KeyAgreement;
 
 /**

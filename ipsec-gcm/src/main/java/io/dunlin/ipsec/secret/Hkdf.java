@@ -24,7 +24,8 @@ public final class Hkdf {
      */
     public static byte[] derive(byte[] salt, byte[] info, int length, byte[]... inputs) {
         if (length < 1 || length > MAX_LENGTH) {
-            throw new IllegalArgumentException("invalid key length of " + length + " bytes: expected 1 to " + MAX_LENGTH);
+            throw new IllegalArgumentException(
+                    "invalid key length of " + length + " bytes: expected 1 to " + MAX_LENGTH);
         }
         var block = new byte[HASH_LENGTH];
         try {

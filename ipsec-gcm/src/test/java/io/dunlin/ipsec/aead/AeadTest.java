@@ -195,7 +195,9 @@ class AeadTest {
     @Test
     void findsEnginesAndSaysWhichAreMissing() {
         AeadEngines engines = AeadEngines.find(System::nanoTime);
-        assertThat(engines.tested()).extracting(each -> each.engine().name()).contains("JDK " + Runtime.version().feature(), "Bouncy Castle");
+        assertThat(engines.tested())
+                .extracting(each -> each.engine().name())
+                .contains("JDK " + Runtime.version().feature(), "Bouncy Castle");
         assertThat(engines.tested().size() + engines.missing().size()).isEqualTo(4);
         assertThat(engines.named("jdk").name()).startsWith("JDK");
         assertThat(engines.tested())

@@ -64,7 +64,8 @@ class CavpTest {
         byte[] aad = bytes(vector, "AAD");
         int length = sealed.length - Aead.TAG_LENGTH;
         try (var arena = Arena.ofConfined();
-                Aead aead = each.engine.withKey(Memory.copyOf(arena, bytes(vector, "Key")).segment())) {
+                Aead aead = each.engine.withKey(
+                        Memory.copyOf(arena, bytes(vector, "Key")).segment())) {
             Memory memory = Memory.of(arena.allocate(sealed.length));
             Memory beside = Memory.of(arena.allocate(Aead.AAD + aad.length));
             beside.put(Aead.NONCE, bytes(vector, "IV"), 0, Aead.NONCE_LENGTH);

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Test;
 class TcpClientTest {
     private static final IpAddress INGRESS = IpAddress.parse("192.0.2.1");
     private static final IpAddress BACKEND = IpAddress.parse("192.0.2.2");
-    private static final InetSocketAddress CLIENT = new InetSocketAddress(IpAddress.parse("203.0.113.10").toInetAddress(), 4000);
+    private static final InetSocketAddress CLIENT =
+            new InetSocketAddress(IpAddress.parse("203.0.113.10").toInetAddress(), 4000);
     private static final int OPEN_PORT = 80;
     private static final int CLOSED_PORT = 81;
 

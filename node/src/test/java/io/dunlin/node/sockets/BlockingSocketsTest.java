@@ -139,7 +139,8 @@ class BlockingSocketsTest {
     void anEndpointReachesItselfOverLoopback(String address) throws Exception {
         var data = new byte[MORE_THAN_THE_BUFFERS];
         new Random(1).nextBytes(data);
-        var _ = startWriting(server.socketFactory().createSocket(IpAddress.parse(address).toInetAddress(), 80), data);
+        var _ = startWriting(
+                server.socketFactory().createSocket(IpAddress.parse(address).toInetAddress(), 80), data);
         Socket peer = listener.accept();
         assertThat(peer.getInetAddress().isLoopbackAddress()).isTrue();
         assertThat(Arrays.mismatch(peer.getInputStream().readNBytes(data.length), data))

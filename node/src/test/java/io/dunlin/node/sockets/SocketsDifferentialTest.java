@@ -113,7 +113,8 @@ class SocketsDifferentialTest {
             throws IOException {
         UdpScenario.Host jdk = UdpScenario.ofJdk(loopback(jdkAddress));
         List<UdpScenario.Host> overlay = List.of(
-                UdpScenario.ofOverlay(from.equals(to) ? server : client, IpAddress.parse(from).toInetAddress()),
+                UdpScenario.ofOverlay(
+                        from.equals(to) ? server : client, IpAddress.parse(from).toInetAddress()),
                 UdpScenario.ofOverlay(server, IpAddress.parse(to).toInetAddress()));
         assertThat(compare(seedOffset, seed -> runUdp(List.of(jdk, jdk), seed), seed -> runUdp(overlay, seed)))
                 .as("the scenarios reach the interesting cases")

@@ -34,7 +34,8 @@ final class DnsProxy implements Closeable {
      * The proxy's listen address. The port is fixed and lies above Linux's ephemeral port range. A fixed port keeps
      * conntrack entries valid across a node restart, which matters for clients that reuse their socket.
      */
-    static final InetSocketAddress ADDRESS = new InetSocketAddress(IpAddress.parse("127.0.0.12").toInetAddress(), 61_053);
+    static final InetSocketAddress ADDRESS =
+            new InetSocketAddress(IpAddress.parse("127.0.0.12").toInetAddress(), 61_053);
 
     private static final String TABLE = "dunlin-dns";
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);

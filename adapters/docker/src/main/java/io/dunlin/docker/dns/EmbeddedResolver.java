@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
  *     DNS proxy
  */
 record EmbeddedResolver(NetworkNamespace namespace, InetAddress source, LongSupplier nanoClock) {
-    static final InetSocketAddress ADDRESS = new InetSocketAddress(IpAddress.parse("127.0.0.11").toInetAddress(), 53);
+    static final InetSocketAddress ADDRESS =
+            new InetSocketAddress(IpAddress.parse("127.0.0.11").toInetAddress(), 53);
 
     /** The query timeout. Docker tries up to three servers for four seconds each. */
     private static final Duration TIMEOUT = Duration.ofSeconds(13);

@@ -82,7 +82,8 @@ final class LogStream {
                 .forEach(task -> logsByTask.put(task.id(), new TaskLog(task, options, false)));
         Optional<String> error;
         try (ExecutorService readers = Executors.newFixedThreadPool(
-                MAX_READERS, BlockingThreads.builder().name("dunlin-engine-logs").factory())) {
+                MAX_READERS,
+                BlockingThreads.builder().name("dunlin-engine-logs").factory())) {
             try {
                 error = read(initial, readers);
             } finally {

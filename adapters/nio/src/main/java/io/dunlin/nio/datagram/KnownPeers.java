@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownPeers {
     private static final int MAX_PEERS = 1024;
-    private static final InetAddress LIMITED_BROADCAST = IpAddress.parse("255.255.255.255").toInetAddress();
+    private static final InetAddress LIMITED_BROADCAST =
+            IpAddress.parse("255.255.255.255").toInetAddress();
 
     /** Ordered from the least to the most recently used. */
     private final LinkedHashMap<InetAddress, Boolean> peers = new LinkedHashMap<>(4, 0.75f, true);

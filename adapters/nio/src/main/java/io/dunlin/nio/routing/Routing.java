@@ -19,7 +19,8 @@ public final class Routing {
         BOTH
     }
 
-    private static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
+    private static final InetAddress IPV4_LOOPBACK =
+            IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final SocketHost sockets;
     private final SelectorProvider host;

@@ -205,7 +205,10 @@ class DatagramRoutingTest {
         InetSocketAddress replyPort = exchange(server, onOverlay, SECOND);
 
         DatagramChannel stranger = open(OverlaySelectorProvider.of(pair.second().socketHost()));
-        send(stranger, "unsolicited", new InetSocketAddress(IpAddress.parse("fd00::2").toInetAddress(), replyPort.getPort()));
+        send(
+                stranger,
+                "unsolicited",
+                new InetSocketAddress(IpAddress.parse("fd00::2").toInetAddress(), replyPort.getPort()));
         send(onOverlay, "solicited", replyPort);
         expect(server, "solicited");
     }

@@ -46,7 +46,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverlayMulticastTest {
     private static final InetAddress LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
     private static final int PORT = 20_620;
-    private static final InetSocketAddress GROUP = new InetSocketAddress(IpAddress.parse("239.255.206.20").toInetAddress(), PORT);
+    private static final InetSocketAddress GROUP =
+            new InetSocketAddress(IpAddress.parse("239.255.206.20").toInetAddress(), PORT);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private EndpointPair pair;
@@ -178,7 +179,11 @@ class OverlayMulticastTest {
     void joiningTooManyGroupsOrOnAClosedEndpointFailsWithTheReason() throws IOException {
         DatagramChannel member = open(second);
         for (int i = 0; i < 256; i++) {
-            member.socket().joinGroup(new InetSocketAddress(IpAddress.parse("239.206.0." + i).toInetAddress(), 0), null);
+            member.socket()
+                    .joinGroup(
+                            new InetSocketAddress(
+                                    IpAddress.parse("239.206.0." + i).toInetAddress(), 0),
+                            null);
         }
         assertThatThrownBy(() -> member.socket().joinGroup(GROUP, null))
                 .isInstanceOf(SocketException.class)
@@ -203,7 +208,9 @@ class OverlayMulticastTest {
             assertThat(member.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(1);
             member.leaveGroup(GROUP.getAddress());
             sender.send(new byte[] {2}, GROUP);
-            sender.send(new byte[] {3}, new InetSocketAddress(IpAddress.parse("10.0.0.255").toInetAddress(), PORT));
+            sender.send(
+                    new byte[] {3},
+                    new InetSocketAddress(IpAddress.parse("10.0.0.255").toInetAddress(), PORT));
             assertThat(member.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(3);
             assertThat(sender.receive(Duration.ofSeconds(30)).toBytes()).containsExactly(3);
         }

@@ -23,8 +23,12 @@ class MulticastDifferentialTest {
     @Test
     void membershipsAndBroadcastsBehaveLikeThoseOfTheJdk() throws IOException {
         List<Host> jdk = List.of(
-                new Host(SelectorProvider.provider(), IpAddress.parse("127.0.206.2").toInetAddress()),
-                new Host(SelectorProvider.provider(), IpAddress.parse("127.0.206.3").toInetAddress()));
+                new Host(
+                        SelectorProvider.provider(),
+                        IpAddress.parse("127.0.206.2").toInetAddress()),
+                new Host(
+                        SelectorProvider.provider(),
+                        IpAddress.parse("127.0.206.3").toInetAddress()));
         try (var pair = new EndpointPair("127.0.206.1", NetworkOptions.DEFAULT.multicast())) {
             List<Host> overlay = List.of(
                     new Host(OverlaySelectorProvider.of(pair.first().socketHost()), EndpointPair.FIRST),
@@ -49,7 +53,8 @@ class MulticastDifferentialTest {
 
     private static void run(List<Host> hosts, String broadcast, long seed, Transcript transcript) throws IOException {
         // For a provider without host access, any interface stands for the overlay.
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(IpAddress.parse("127.0.0.1").toInetAddress());
+        NetworkInterface loopback =
+                NetworkInterface.getByInetAddress(IpAddress.parse("127.0.0.1").toInetAddress());
         try (var scenario =
                 new MulticastScenario(hosts, IpAddress.parse(broadcast).toInetAddress(), loopback, seed, transcript)) {
             scenario.run(STEPS);

@@ -30,9 +30,11 @@ final class MulticastScenario implements AutoCloseable {
     private static final int BARRIER_PORT = 20_611;
     private static final InetAddress WILDCARD = IpAddress.parse("0.0.0.0").toInetAddress();
     private static final InetAddress BARRIER = IpAddress.parse("239.255.206.9").toInetAddress();
-    private static final List<InetAddress> GROUPS =
-            List.of(IpAddress.parse("239.255.206.1").toInetAddress(), IpAddress.parse("239.255.206.2").toInetAddress());
-    private static final List<InetAddress> OTHER_ADDRESSES = List.of(WILDCARD, IpAddress.parse("ff05::206").toInetAddress());
+    private static final List<InetAddress> GROUPS = List.of(
+            IpAddress.parse("239.255.206.1").toInetAddress(),
+            IpAddress.parse("239.255.206.2").toInetAddress());
+    private static final List<InetAddress> OTHER_ADDRESSES =
+            List.of(WILDCARD, IpAddress.parse("ff05::206").toInetAddress());
     private static final List<Integer> SIZES = List.of(0, 100, 5000);
 
     record Host(SelectorProvider provider, InetAddress address) {}

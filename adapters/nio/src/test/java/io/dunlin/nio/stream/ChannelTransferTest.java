@@ -116,7 +116,8 @@ class ChannelTransferTest {
     @ValueSource(strings = {"10.0.0.3", "127.0.161.9", "0.0.0.0"})
     void anInterruptClosesAListenerThatIsAccepting(String address) throws IOException {
         for (Thread.Builder threads : List.of(Thread.ofPlatform().daemon(), Thread.ofVirtual())) {
-            ServerSocketChannel listener = workloads.listen(IpAddress.parse(address).toInetAddress());
+            ServerSocketChannel listener =
+                    workloads.listen(IpAddress.parse(address).toInetAddress());
             var accepting = Background.start(threads, listener::accept);
             accepting.blocked().thread().interrupt();
             assertThatThrownBy(accepting.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);

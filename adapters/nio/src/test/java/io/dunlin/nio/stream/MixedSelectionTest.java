@@ -79,7 +79,8 @@ class MixedSelectionTest {
         SocketChannel client = workloads.own(workloads.app.openSocketChannel());
         SelectionKey key = client.configureBlocking(false).register(selector, OP_CONNECT | OP_WRITE);
         var selecting = Background.<Integer>start(selector::select).blocked();
-        client.connect(workloads.listen(IpAddress.parse(address).toInetAddress()).getLocalAddress());
+        client.connect(
+                workloads.listen(IpAddress.parse(address).toInetAddress()).getLocalAddress());
         assertThat(selecting.result().get()).isOne();
         assertThat(client.finishConnect()).isTrue();
         selector.selectedKeys().clear();

@@ -87,7 +87,8 @@ class PinnedCarriersTest {
     @Test
     void waitingForAPeerReleasesTheCarrier() throws Exception {
         var waits = new ArrayList<Future<?>>();
-        try (var node = OverlayNode.start(NodeConfig.named("host2").dataPath("127.0.161.2").join())) {
+        try (var node = OverlayNode.start(
+                NodeConfig.named("host2").dataPath("127.0.161.2").join())) {
             for (int i = 0; i < Carriers.COUNT; i++) {
                 waits.add(Carriers.startWaiting(() -> node.peers().await("absent", Duration.ofMinutes(1))));
             }

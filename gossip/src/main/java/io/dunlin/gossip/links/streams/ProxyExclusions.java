@@ -31,8 +31,11 @@ public record ProxyExclusions(List<String> entries) {
         try {
             int slash = entry.indexOf('/');
             if (slash >= 0) {
-                InetAddress network = HostPort.parse(entry.substring(0, slash), 0).address().getAddress();
-                return address != null && network != null && isInRange(address, network, Integer.parseInt(entry.substring(slash + 1)));
+                InetAddress network =
+                        HostPort.parse(entry.substring(0, slash), 0).address().getAddress();
+                return address != null
+                        && network != null
+                        && isInRange(address, network, Integer.parseInt(entry.substring(slash + 1)));
             }
             HostPort excluded = HostPort.parse(entry.replaceFirst("^\\*?\\.", ""), target.port());
             if (excluded.port() != target.port()) {

@@ -172,7 +172,9 @@ final class ManagerSelector {
                 return last;
             }
             var started = new Ping(address, new CompletableFuture<>(), host.deadline(PING_INTERVAL));
-            ClusterThreads.builder().name("dunlin-ping").start(() -> started.failure().complete(sendPing(address)));
+            ClusterThreads.builder()
+                    .name("dunlin-ping")
+                    .start(() -> started.failure().complete(sendPing(address)));
             return started;
         });
     }

@@ -2,12 +2,12 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.cluster.identity.UntrustedPeerException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
@@ -207,7 +207,8 @@ public final class Memberships {
                 throw e;
             } catch (IOException e) {
                 // Retrying with the next manager is safe: the key pair is the same, so the node gets the same ID even
-                // if this manager already admitted it. A manager of another swarm is a permanent failure, so it must not
+                // if this manager already admitted it. A manager of another swarm is a permanent failure, so it must
+                // not
                 // hide a temporary one.
                 last = last != null && e instanceof UntrustedPeerException ? last : e;
             }

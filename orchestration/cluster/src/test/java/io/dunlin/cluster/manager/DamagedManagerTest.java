@@ -154,7 +154,8 @@ class DamagedManagerTest {
     @Test
     void aRestoreThatFailsLeavesNoFiles() throws IOException {
         Backup backup = first.requireManager().backup();
-        try (var _ = new ServerSocket(LocalHosts.PORT, 1, Address.parse(hosts.at(2)).toInetAddress())) {
+        try (var _ =
+                new ServerSocket(LocalHosts.PORT, 1, Address.parse(hosts.at(2)).toInetAddress())) {
             assertThatThrownBy(() -> Memberships.restore(hosts.setup("other", 2), hosts.at(2), backup))
                     .hasMessageContaining("cannot listen");
         }

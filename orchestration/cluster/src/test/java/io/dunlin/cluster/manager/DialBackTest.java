@@ -17,7 +17,8 @@ class DialBackTest {
     @Test
     void onlyANodeThatIsReachedAtItsAdvertisedAddressJoinsAsAManager(@TempDir Path directory) throws IOException {
         try (var hosts = new LocalHosts(directory, "127.78.43");
-                var stranger = new ServerSocket(LocalHosts.PORT, 1, Address.parse(hosts.at(4)).toInetAddress())) {
+                var stranger = new ServerSocket(
+                        LocalHosts.PORT, 1, Address.parse(hosts.at(4)).toInetAddress())) {
             Membership first = hosts.init("first", 1);
             JoinToken token = first.requireManager().token(Role.MANAGER);
 

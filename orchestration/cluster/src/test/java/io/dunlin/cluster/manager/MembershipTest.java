@@ -97,7 +97,8 @@ class MembershipTest {
         Membership again = resume("second", 4);
         resume("third", 5);
         await(() -> again.find(third.node())
-                .equals(Optional.of(new InetSocketAddress(Address.parse(hosts.at(5)).toInetAddress(), LocalHosts.PORT))));
+                .equals(Optional.of(
+                        new InetSocketAddress(Address.parse(hosts.at(5)).toInetAddress(), LocalHosts.PORT))));
         first.close();
         assertThat(again.change(new Command.CreateNetwork(NetworkEntry.of("a", "backend"))))
                 .isEqualTo(Outcome.DONE);

@@ -82,7 +82,10 @@ class RpcClientTest {
         public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
             Thread thread = Thread.currentThread();
             return new ByteWriter()
-                    .string(thread.getName().equals("dunlin-link") ? "ordinary" : thread.isVirtual() ? "virtual" : "platform")
+                    .string(
+                            thread.getName().equals("dunlin-link")
+                                    ? "ordinary"
+                                    : thread.isVirtual() ? "virtual" : "platform")
                     .toBytes();
         }
     }

@@ -28,8 +28,9 @@ final class HealthProbe {
      */
     static ProbeResult await(Process process, Duration timeout) throws InterruptedException {
         var output = new ByteArrayOutputStream();
-        Thread reader =
-                BlockingThreads.builder().name("dunlin-health-output").start(() -> read(process.getInputStream(), output));
+        Thread reader = BlockingThreads.builder()
+                .name("dunlin-health-output")
+                .start(() -> read(process.getInputStream(), output));
         boolean hasExited;
         try {
             hasExited = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -70,7 +70,8 @@ final class ManagedGossipKeys implements AutoCloseable {
     private void startRetiring(Bytes key) {
         if (retiring.size() < MAX_RETIRING) {
             retiring.computeIfAbsent(
-                    key, _ -> BlockingThreads.builder().name("dunlin-gossip-key").start(() -> retireLater(key)));
+                    key,
+                    _ -> BlockingThreads.builder().name("dunlin-gossip-key").start(() -> retireLater(key)));
         }
     }
 

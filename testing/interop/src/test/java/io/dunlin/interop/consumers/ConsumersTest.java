@@ -45,7 +45,9 @@ class ConsumersTest {
                 "swarm: bonjour",
                 "output: last 7 lines from worker",
                 "restarted: bonjour, prefers local true"),
-        DAEMON(List.of("nio", "overlay", "docker", "runners", "engine-api", "daemon"), "daemon: [from-json, from-yaml]");
+        DAEMON(
+                List.of("nio", "overlay", "docker", "runners", "engine-api", "daemon"),
+                "daemon: [from-json, from-yaml]");
 
         final List<String> modules;
         final List<String> lines;

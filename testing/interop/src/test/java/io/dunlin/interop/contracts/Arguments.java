@@ -202,11 +202,7 @@ final class Arguments {
         }
         return method.startsWith("create")
                 ? orNull(own, named("foreign", f -> FOREIGN))
-                : orNull(
-                        own,
-                        group,
-                        named("wildcard", f -> literal("0.0.0.0")),
-                        named("IPv6", f -> literal("::1")));
+                : orNull(own, group, named("wildcard", f -> literal("0.0.0.0")), named("IPv6", f -> literal("::1")));
     }
 
     /** A null or empty host name stands for loopback, so it is used only if the peer is there. */

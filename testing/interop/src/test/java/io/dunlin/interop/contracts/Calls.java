@@ -57,8 +57,7 @@ final class Calls {
         var subjects = new ArrayList<>(Subjects.sockets());
         subjects.add(Subjects.datagramSocket());
         subjects.addAll(Subjects.channels());
-        InetAddress address =
-                arguments[1].equals("own") ? InetAddress.getLocalHost() : literal(arguments[1]);
+        InetAddress address = arguments[1].equals("own") ? InetAddress.getLocalHost() : literal(arguments[1]);
         Files.write(
                 Path.of(arguments[0]),
                 record(subjects, Network.ofJvm(address)).entrySet().stream()

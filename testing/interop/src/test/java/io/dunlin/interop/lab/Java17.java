@@ -30,7 +30,8 @@ public final class Java17 {
 
     /** @throws NoSuchMethodException on Java 17 */
     public static Thread startVirtual(Runnable task) throws ReflectiveOperationException {
-        return (Thread) Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+        return (Thread)
+                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
     }
 
     /** Returns whether the module may call native code. Before Java 22, no public method tells. */

@@ -20,7 +20,8 @@ public record Jdk(Path home, int feature) {
     public static Jdk at(String home) {
         try {
             String release = Files.readString(Path.of(home, "release"));
-            return new Jdk(Path.of(home), Integer.parseInt(release.replaceFirst("(?s).*\\bJAVA_VERSION=\"(\\d+).*", "$1")));
+            return new Jdk(
+                    Path.of(home), Integer.parseInt(release.replaceFirst("(?s).*\\bJAVA_VERSION=\"(\\d+).*", "$1")));
         } catch (IOException e) {
             throw new UncheckedIOException(home + " is not a JDK", e);
         }

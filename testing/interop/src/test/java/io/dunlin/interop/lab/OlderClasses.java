@@ -38,7 +38,8 @@ final class OlderClasses {
         var messages = new StringWriter();
         var out = new PrintWriter(messages);
         if (ToolProvider.findFirst("javac").orElseThrow().run(out, out, arguments) != 0) {
-            throw new IllegalStateException(main.getName() + " does not compile for Java " + release + ":\n" + messages);
+            throw new IllegalStateException(
+                    main.getName() + " does not compile for Java " + release + ":\n" + messages);
         }
     }
 }

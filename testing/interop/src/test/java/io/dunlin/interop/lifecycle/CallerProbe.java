@@ -17,13 +17,15 @@ final class CallerProbe {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create("http://orders:8080/")).build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        System.out.println("response: " + response.statusCode() + " " + response.body().strip());
+        System.out.println(
+                "response: " + response.statusCode() + " " + response.body().strip());
         InetAddress self = InetAddress.getLocalHost();
         try (var socket = new Socket(InetAddress.getAllByName("orders")[0], 8080)) {
             AgentCaller peer = AgentCaller.of(socket).orElseThrow();
-            System.out.println("peer: " + peer.endpoint() + " " + peer.node() + " " + peer.network() + " " + peer.services()
-                    + " " + peer.labels() + " " + peer.addresses().contains(socket.getInetAddress()) + " "
-                    + peer.isEncrypted());
+            System.out.println(
+                    "peer: " + peer.endpoint() + " " + peer.node() + " " + peer.network() + " " + peer.services()
+                            + " " + peer.labels() + " " + peer.addresses().contains(socket.getInetAddress()) + " "
+                            + peer.isEncrypted());
             System.out.println(
                     "through the host: " + AgentCaller.of(InetAddress.getLoopbackAddress(), socket.getInetAddress()));
         }
@@ -31,8 +33,10 @@ final class CallerProbe {
                 var client = new Socket()) {
             client.connect(listener.getLocalSocketAddress());
             try (Socket accepted = listener.accept()) {
-            System.out.println("itself: " + AgentCaller.of(accepted).orElseThrow().endpoint());
-        }}
+                System.out.println(
+                        "itself: " + AgentCaller.of(accepted).orElseThrow().endpoint());
+            }
+        }
         try (var unconnected = new Socket()) {
             System.out.println("unconnected: " + AgentCaller.of(unconnected));
         }

@@ -36,8 +36,7 @@ import jdk.nio.Channels.SelectableChannelCloser;
 
 /** Exercises the JDK's code that treats its own channels differently from those of other providers. */
 public final class ChannelsProbe {
-    private static final ExecutorService THREADS =
-            Executors.newCachedThreadPool(Java17::newDaemon);
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool(Java17::newDaemon);
 
     private ChannelsProbe() {}
 

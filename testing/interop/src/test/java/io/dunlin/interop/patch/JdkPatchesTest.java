@@ -131,7 +131,8 @@ class JdkPatchesTest {
 
     @Test
     void aJdkThatLacksAPatchedMethodIsRefusedBeforeMain() throws IOException {
-        assertRefused("java.net.NetworkInterface:isPointToPoint", "java.net.NetworkInterface.isPointToPoint()Z is missing");
+        assertRefused(
+                "java.net.NetworkInterface:isPointToPoint", "java.net.NetworkInterface.isPointToPoint()Z is missing");
     }
 
     @Test

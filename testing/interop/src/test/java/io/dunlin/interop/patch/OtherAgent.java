@@ -45,13 +45,19 @@ public final class OtherAgent {
         }
         String[] parts = option.split(":", 2);
         String target = parts[0].replace('.', '/');
-        given.addTransformer(new ClassFileTransformer() {
-            @Override
-            public byte @Nullable [] transform(
-                    ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] classFile) {
-                return target.equals(name) ? rename(parts[1], classFile) : null;
-            }
-        }, true);
+        given.addTransformer(
+                new ClassFileTransformer() {
+                    @Override
+                    public byte @Nullable [] transform(
+                            ClassLoader loader,
+                            String name,
+                            Class<?> redefined,
+                            ProtectionDomain domain,
+                            byte[] classFile) {
+                        return target.equals(name) ? rename(parts[1], classFile) : null;
+                    }
+                },
+                true);
     }
 
     /** Changes the last letter of a name in the constant pool, where the length in two bytes precedes it. */

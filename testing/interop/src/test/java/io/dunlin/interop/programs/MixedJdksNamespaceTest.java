@@ -60,7 +60,9 @@ class MixedJdksNamespaceTest {
     private static Jdk installed(int feature) {
         String variable = "JAVA" + feature + "_HOME";
         String home = System.getenv().getOrDefault(variable, "");
-        assumeTrue(!home.isEmpty(), variable + " is not set: tools/fetch-jdk " + feature + " DIRECTORY downloads that JDK");
+        assumeTrue(
+                !home.isEmpty(),
+                variable + " is not set: tools/fetch-jdk " + feature + " DIRECTORY downloads that JDK");
         Jdk jdk = Jdk.at(home);
         assertThat(jdk.feature()).as(variable).isEqualTo(feature);
         return jdk;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RecipesNamespaceTest {
     private static final String PROJECT = "consumers/recipes";
     private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
-    private static final List<String> MODULES =
-            List.of("vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "cluster", "swarm", "nio", "overlay");
+    private static final List<String> MODULES = List.of(
+            "vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "cluster", "swarm", "nio", "overlay");
 
     @RegisterExtension
     final Lab lab = new Lab();

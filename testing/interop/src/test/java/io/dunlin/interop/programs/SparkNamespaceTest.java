@@ -84,10 +84,11 @@ class SparkNamespaceTest {
     private Path documentedJavaHome() throws IOException {
         String manual = Files.readString(Path.of("../../docs/agent.md"));
         int start = manual.indexOf("#!/bin/bash");
-        String script = manual.substring(start, manual.indexOf("```", start))
-                .replace("/usr/bin/java", Jdk.TESTED.tool("java"));
+        String script =
+                manual.substring(start, manual.indexOf("```", start)).replace("/usr/bin/java", Jdk.TESTED.tool("java"));
         Path home = lab.directory().resolve("spark-java");
-        Path java = Files.writeString(Files.createDirectories(home.resolve("bin")).resolve("java"), script);
+        Path java =
+                Files.writeString(Files.createDirectories(home.resolve("bin")).resolve("java"), script);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         return lab.readableCopy(home);
     }

@@ -42,28 +42,29 @@ class WebNamespaceTest {
                 .start();
         servers.awaitLine("listening");
         for (Jdk jdk : new LinkedHashSet<>(List.of(Jdk.BUILD, Jdk.TESTED))) {
-        Child clients = clients(
-                        second,
-                        "web",
-                        "jdk url-connection tomcat tomcat-nio2 jetty-server jetty-client reactor vertx jmx")
-                .options("-Djavax.net.ssl.trustStore=" + keyStore, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD)
-                .on(jdk).agent(network.options("client" + jdk.feature(), second, first))
-                .start();
+            Child clients = clients(
+                            second,
+                            "web",
+                            "jdk url-connection tomcat tomcat-nio2 jetty-server jetty-client reactor vertx jmx")
+                    .options("-Djavax.net.ssl.trustStore=" + keyStore, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD)
+                    .on(jdk)
+                    .agent(network.options("client" + jdk.feature(), second, first))
+                    .start();
 
-        String address = clients.awaitValue("local address ");
-        assertThat(clients.awaitSuccess().lines())
-                .contains(
-                        "jdk: echoed to " + address + " over HTTP_1_1",
-                        "url-connection: echoed to " + address,
-                        "tomcat: echoed to " + address + " over HTTP_1_1",
-                        "tomcat-nio2: echoed to " + address + " over HTTP_1_1",
-                        "jetty-server: echoed to " + address + " over HTTP_2",
-                        "jetty-client: echoed to " + address + " over HTTP_2",
-                        "reactor: echoed to " + address,
-                        "vertx: echoed to " + address,
-                        "jmx: process " + servers.pid());
-        assertThat(address).startsWith("10.");
-}
+            String address = clients.awaitValue("local address ");
+            assertThat(clients.awaitSuccess().lines())
+                    .contains(
+                            "jdk: echoed to " + address + " over HTTP_1_1",
+                            "url-connection: echoed to " + address,
+                            "tomcat: echoed to " + address + " over HTTP_1_1",
+                            "tomcat-nio2: echoed to " + address + " over HTTP_1_1",
+                            "jetty-server: echoed to " + address + " over HTTP_2",
+                            "jetty-client: echoed to " + address + " over HTTP_2",
+                            "reactor: echoed to " + address,
+                            "vertx: echoed to " + address,
+                            "jmx: process " + servers.pid());
+            assertThat(address).startsWith("10.");
+        }
         // Twelve requests and their responses have more than a megabyte each.
         capture.assertOnlyEncrypted(24_000_000);
     }

@@ -150,7 +150,8 @@ public final class HostScenarios {
         try {
             for (int timeout : List.of(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 200)) {
                 clients.add(new Socket());
-                clients.get(clients.size() - 1).connect(new InetSocketAddress(LOOPBACK, listener.getLocalPort()), timeout);
+                clients.get(clients.size() - 1)
+                        .connect(new InetSocketAddress(LOOPBACK, listener.getLocalPort()), timeout);
             }
             return "unlimited";
         } catch (SocketTimeoutException e) {

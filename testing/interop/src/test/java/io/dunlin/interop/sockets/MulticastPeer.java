@@ -79,9 +79,7 @@ final class MulticastPeer {
         step("group", () -> ask(new DatagramSocket(), GROUP, SOCKET_PORT));
         step("IPv6 group", () -> ask(new DatagramSocket(), IPV6_GROUP, SOCKET_PORT));
         step("subnet broadcast", () -> ask(new DatagramSocket(), broadcast, SOCKET_PORT));
-        step(
-                "limited broadcast",
-                () -> ask(new DatagramSocket(), literal("255.255.255.255"), SOCKET_PORT));
+        step("limited broadcast", () -> ask(new DatagramSocket(), literal("255.255.255.255"), SOCKET_PORT));
 
         var socket = new MulticastSocket();
         socket.setInterface(InetAddress.getLocalHost());

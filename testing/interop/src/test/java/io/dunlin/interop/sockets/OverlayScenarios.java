@@ -125,10 +125,12 @@ public final class OverlayScenarios {
         String url = "http://server:" + HTTP + "/";
         step("the program sees its selector", () -> installed.equals(ProxySelector.getDefault()));
         step("HttpURLConnection with that selector", () -> HostScenarios.get(url));
-        step("HttpClient with that selector", () -> HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
-                .body()
-                .strip());
+        step(
+                "HttpClient with that selector",
+                () -> HttpClient.newHttpClient()
+                        .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+                        .body()
+                        .strip());
         ProxySelector.setDefault(original);
     }
 
@@ -233,7 +235,7 @@ public final class OverlayScenarios {
                 clients[i] = new Socket((round >> i) % 2 == 0 ? own : LOOPBACK, listener.getLocalPort());
             }
             for (int i = clients.length - 1; i >= 0; i--) {
-Socket client = clients[i];
+                Socket client = clients[i];
                 Steps.writeLine(client, "hello");
                 answered += greeting(client).equals("hello") ? 1 : 0;
             }

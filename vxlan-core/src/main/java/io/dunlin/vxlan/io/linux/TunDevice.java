@@ -180,7 +180,8 @@ public final class TunDevice implements PacketDevice {
             Offloads enabled = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
             boolean supportsBigTcp =
                     enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
-            return new TunDevice(descriptor, CValues.string(request), name, namespace, headers, enabled, supportsBigTcp);
+            return new TunDevice(
+                    descriptor, CValues.string(request), name, namespace, headers, enabled, supportsBigTcp);
         } catch (Throwable t) {
             FileCalls.close(descriptor);
             throw t;

@@ -55,7 +55,9 @@ public final class Clients {
                 .dns(overlay::resolve)
                 .proxy(Proxy.NO_PROXY)
                 .build();
-        var greeting = new Request.Builder().url("http://shop:8080/").header("X-Forwarded-For", overlay.resolve("db").getFirst().getHostAddress());
+        var greeting = new Request.Builder()
+                .url("http://shop:8080/")
+                .header("X-Forwarded-For", overlay.resolve("db").getFirst().getHostAddress());
         try (var response = client.newCall(greeting.build()).execute()) {
             System.out.println("spring: " + response.body().string());
         }
@@ -72,7 +74,11 @@ public final class Clients {
         ChannelHandler handler = firstLine(reply, text.length());
         ChannelFactory<Channel> channels = () -> new NioSocketChannel(provider);
         var shop = overlay.resolve("shop").getFirst();
-        var connected = new Bootstrap().group(loops).channelFactory(channels).handler(handler).connect(shop, 7000);
+        var connected = new Bootstrap()
+                .group(loops)
+                .channelFactory(channels)
+                .handler(handler)
+                .connect(shop, 7000);
         connected.sync().channel().writeAndFlush(Unpooled.copiedBuffer(text + "\n", UTF_8));
         System.out.println("netty: " + reply.get().equals(text));
 

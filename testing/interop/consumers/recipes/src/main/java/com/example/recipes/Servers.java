@@ -36,7 +36,12 @@ final class Servers {
         var provider = overlay.selectorProvider();
         var loops = new MultiThreadIoEventLoopGroup(NioIoHandler.newFactory(provider));
         ChannelFactory<ServerChannel> listeners = () -> new NioServerSocketChannel(provider);
-        new ServerBootstrap().group(loops).channelFactory(listeners).childHandler(handler).bind(7000).sync();
+        new ServerBootstrap()
+                .group(loops)
+                .channelFactory(listeners)
+                .childHandler(handler)
+                .bind(7000)
+                .sync();
 
         var service = new HealthStatusManager().getHealthService();
         NettyServerBuilder.forPort(9090)

@@ -28,7 +28,11 @@ public class Shop {
 
     @Bean
     Overlay overlay(@Value("${shop.key}") String key, @Value("${shop.join}") String member) throws IOException {
-        return Overlay.named("shop").network("backend").keyFile(Path.of(key)).join(member).start();
+        return Overlay.named("shop")
+                .network("backend")
+                .keyFile(Path.of(key))
+                .join(member)
+                .start();
     }
 
     @Bean
@@ -41,7 +45,10 @@ public class Shop {
         @GetMapping("/")
         String greet(HttpServletRequest request) {
             var remote = ServletContextRequest.getServletContextRequest(request)
-                    .getConnectionMetaData().getConnection().getEndPoint().getRemoteSocketAddress();
+                    .getConnectionMetaData()
+                    .getConnection()
+                    .getEndPoint()
+                    .getRemoteSocketAddress();
             return "Hello, " + overlay.caller(remote).map(Caller::endpoint).orElse("outside");
         }
     }

@@ -71,9 +71,8 @@ public final class Clients {
         // The second request reuses the connection.
         client.send(request, BodyHandlers.discarding());
         var response = client.send(request, BodyHandlers.ofString());
-        return describe(
-                        response.body(),
-                        response.headers().firstValue("Peer").orElseThrow()) + " over " + response.version();
+        return describe(response.body(), response.headers().firstValue("Peer").orElseThrow()) + " over "
+                + response.version();
     }
 
     private String urlConnection() throws Exception {
