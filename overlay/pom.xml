@@ -58,6 +58,27 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- Java 17 can load the entry point, which then says that the library needs Java 21. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lower-entry-point</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
+                <lower file="${project.build.outputDirectory}/io/dunlin/overlay/Overlay.class" release="17" />
+                <lower file="${project.build.outputDirectory}/io/dunlin/overlay/Overlay$$Builder.class" release="17" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

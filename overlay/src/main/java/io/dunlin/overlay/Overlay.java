@@ -88,9 +88,18 @@ public final class Overlay implements Closeable {
      * Begins the settings of a program.
      *
      * @param name the name under which others reach the program, which must be unique in the cluster
+     * @throws UnsupportedOperationException if the JVM is older than Java 21
      */
     public static Builder named(String name) {
-        return new Builder(MemberValues.hostName("endpoint", name));
+        // This class and its builder have Java 17's class file version (see pom.xml), so that they can report this.
+        try {
+            return new Builder(MemberValues.hostName("endpoint", name));
+        } catch (UnsupportedClassVersionError e) {
+            throw new UnsupportedOperationException(
+                    "the Dunlin library needs Java 21 or later, but this is Java "
+                            + Runtime.version().feature() + ": upgrade, or use the agent, which runs on Java 17",
+                    e);
+        }
     }
 
     /** Returns a factory for sockets that connect through the overlay. They also accept unresolved overlay names. */

@@ -20,6 +20,11 @@ public final class LowerTask {
         this.directory = directory.toPath();
     }
 
+    /** Selects a single class file instead of a directory. */
+    public void setFile(File file) {
+        setDirectory(file);
+    }
+
     public void setRelease(int release) {
         this.release = release;
     }
@@ -38,7 +43,7 @@ public final class LowerTask {
     }
 
     static List<Path> classFilesIn(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!Files.exists(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.walk(directory)) {
