@@ -147,21 +147,6 @@ class JdkPatchesTest {
                 "java.net.Socket.<init> does not call static java.net.SocketImpl.createPlatformSocketImpl(");
     }
 
-    @Test
-    void theOldSocketsOfJdk17AreRefused() {
-        assumeTrue(Jdk.TESTED.feature() == 17, "only JDK 17 has them");
-        for (String property : List.of("jdk.net.usePlainSocketImpl", "jdk.net.usePlainDatagramSocketImpl")) {
-            Child refused = lab.loopbackHost()
-                    .java(Peer.class)
-                    .options("-D" + property)
-                    .agent("name=web")
-                    .start();
-
-            assertThat(refused.awaitExit()).isEqualTo(2);
-            assertThat(refused.output()).contains(property + " selects sockets that would bypass the overlay");
-        }
-    }
-
     private void assertRefused(String renamed, String... problem) throws IOException {
         Host host = lab.loopbackHost();
 

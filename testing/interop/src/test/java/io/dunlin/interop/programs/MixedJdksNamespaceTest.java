@@ -44,7 +44,7 @@ class MixedJdksNamespaceTest {
             members.add(new Member(name, host, jvm));
         }
 
-        // Each pair is next to each other in this ring.
+        // In a ring of three, every two members are neighbors.
         for (int i = 0; i < members.size(); i++) {
             Member client = members.get(i);
             Member server = members.get((i + 1) % members.size());
@@ -55,6 +55,21 @@ class MixedJdksNamespaceTest {
             assertThat(client.host.overlayNode("status").run()).containsPattern(server.name + " .* pairwise");
         }
         capture.assertOnlyEncrypted(members.size() * UPLOAD_BYTES);
+    }
+
+    @Test
+    void theOldSocketsOfJdk17AreRefused() {
+        for (String property : List.of("jdk.net.usePlainSocketImpl", "jdk.net.usePlainDatagramSocketImpl")) {
+            Child refused = lab.loopbackHost()
+                    .java(Puppet.class, "return")
+                    .on(installed(17))
+                    .options("-D" + property)
+                    .agent("name=web")
+                    .start();
+
+            assertThat(refused.awaitExit()).isEqualTo(2);
+            assertThat(refused.output()).contains(property + " selects sockets that would bypass the overlay");
+        }
     }
 
     private static Jdk installed(int feature) {
