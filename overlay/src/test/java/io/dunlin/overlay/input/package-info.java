@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay.input;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay.settings;
+
+import org.jspecify.annotations.NullMarked;
