@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This node assigns its inbound SPIs sequentially, so they are unique.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class Associations {
     /**
      * The maximum number of security associations per cluster key and direction. It bounds memory use if a peer floods

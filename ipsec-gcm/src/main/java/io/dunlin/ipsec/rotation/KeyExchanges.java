@@ -22,6 +22,7 @@ import java.util.List;
  * <p>A node offers a cluster key to a peer only when it has their pair key. {@link Rotation} therefore waits for an
  * exchange as it waits for any offer, and the previous key stays in use until both nodes have finished.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class KeyExchanges {
     /**
      * The maximum number of peers served in one pass. An exchange takes milliseconds, so a large cluster could

@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
  *       The other nodes thus have time to agree on a key.
  * </ul>
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class KeyFetcher {
     static final long MAX_STEP = 1 << 16;
 

@@ -5,15 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Not for applications: a node's copy of the data-path keys, which the node manages itself. For the key that an
- * application gives a cluster, use {@code io.dunlin.overlay.Overlay} or {@code io.dunlin.gossip.wire.KeyRing}.
+ * A node's copy of the data-path keys.
  *
  * <p>The current key is used for sending. During a key rotation, the ring also holds the next and the previous key,
  * which are used for receiving. When a network partition heals, the ring may also receive keys from the other side of
  * the partition.
  *
  * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
+ *
+ * @deprecated This is a part of the key rotation that a node runs by itself, and was exported by accident. To give a node
+ *     its key, use {@code io.dunlin.overlay.Overlay.Builder.key} or {@code io.dunlin.gossip.wire.KeyRing}.
  */
+@Deprecated(since = "0.4.0")
 public final class KeyRing implements AutoCloseable {
     /**
      * The maximum number of keys in the key ring. A key rotation needs three. The remaining capacity is for keys

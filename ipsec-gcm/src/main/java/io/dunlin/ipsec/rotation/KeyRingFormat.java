@@ -20,6 +20,7 @@ import java.util.List;
  *
  * <p>The hash detects corruption, not forgery: anyone who can write the file can also read the keys.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class KeyRingFormat {
     private static final byte[] MAGIC = "DUNLINKR".getBytes(US_ASCII);
     private static final int VERSION = 1;

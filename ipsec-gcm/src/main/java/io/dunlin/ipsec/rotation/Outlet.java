@@ -4,6 +4,7 @@ package io.dunlin.ipsec.rotation;
  * The callbacks through which the {@link Rotation} state machine sends messages, stores keys and publishes security
  * associations. They run on the state machine's thread and must not call back into it.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public interface Outlet {
     /**
      * Sends a key rotation message to a cluster member. The channel must be encrypted, because the message may contain

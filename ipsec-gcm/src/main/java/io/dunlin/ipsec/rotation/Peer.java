@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The key rotation protocol state for one remote node: the last status message received from that node, and the last
  * one sent to it.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class Peer {
     /**
      * The retransmission delay while two nodes have no keys yet. A joining node's first messages are often lost, because

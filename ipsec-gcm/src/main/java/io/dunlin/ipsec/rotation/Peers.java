@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the key rotation state of all known peers, including failed ones, and provides aggregate queries over them.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class Peers implements Iterable<Peer> {
     private static final int FEW_SILENT = 32;
     private static final int RETRANSMISSIONS_PER_INTERVAL = 16;

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
  * milliseconds since the epoch.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class Rotation implements AutoCloseable {
     // The hard packet limit of a security association, as a multiple of the soft limit. The soft limit triggers a key
     // rotation; the hard limit stops sending.

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The flags indicate which optional fields (marked ?) are present. Each message has exactly one valid encoding.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class RotationCodec {
     private static final int VERSION = 1;
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * only for a limited time, so that no peer can stop it. After that, a step needs only half of the peers. The others lose
  * their traffic with this node until they have caught up.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class RotationSchedule {
     /** How many grace periods the promotion and the retirement of a key each wait for all peers. */
     static final int PATIENCE = 10;

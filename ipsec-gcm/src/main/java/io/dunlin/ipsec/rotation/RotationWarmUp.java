@@ -11,6 +11,7 @@ import java.util.Queue;
  * Runs a key agreement between two throwaway nodes in memory. A JVM's first one spends most of its time loading classes
  * and linking call sites, so a node that does this while it starts has its keys sooner after it joins.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class RotationWarmUp {
     private static final List<Member> MEMBERS = List.of(new Member("a", 0), new Member("b", 1));
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must lose no packet, keep rotating their keys, and share nothing with the worker after its removal.
  */
 @Tag("slow")
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class HostileWorkerTest {
     private static final String WORKER = "mallory";
     private static final RotationConfig CONFIG =

@@ -5,6 +5,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A member that intercepts a victim's messages to one peer, and answers them in that peer's name. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class Impostor implements Outlet, AutoCloseable {
     private final TestCluster cluster;
     private final String claimed;

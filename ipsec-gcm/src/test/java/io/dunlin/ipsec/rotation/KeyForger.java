@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The key messages of a hostile worker. It reads every key message and sends any under any name, but can sign only as
  * itself. It writes the wire formats by hand and uses only the exported API, so it also checks those formats.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class KeyForger implements AutoCloseable {
     private static final byte PLAIN = 1;
     private static final byte FRAGMENT = 2;

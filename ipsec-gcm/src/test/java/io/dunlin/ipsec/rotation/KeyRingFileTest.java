@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class KeyRingFileTest {
     private static final int STEPS = 4;
 

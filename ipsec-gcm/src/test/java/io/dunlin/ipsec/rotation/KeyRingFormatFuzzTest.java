@@ -11,6 +11,7 @@ import java.util.Arrays;
  * Decodes arbitrary bytes as a key ring file, both as given and with a corrected hash. They must be rejected, or
  * re-encode to the same bytes.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class KeyRingFormatFuzzTest {
     private static final int HASH = 32;
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares a key ring with a simple model: a sorted set of IDs and the current ID. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class KeyRingPropertyTest {
     @Property(tries = 300)
     void matchesASortedSetWithACurrentKey(

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what keeps one member, or the loss of gossip, from damaging the ring. None of it needs certificates. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class RingDefenseTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration PATIENCE = TestCluster.CONFIG.grace().multipliedBy(RotationSchedule.PATIENCE);

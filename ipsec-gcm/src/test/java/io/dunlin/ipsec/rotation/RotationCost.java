@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * messages, bytes, peak queue length, CPU time, and the time until all nodes have switched. Each node processes its
  * messages sequentially and is charged their real CPU time, so queueing delays are realistic.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class RotationCost {
     private static final long MILLIS = 1_000_000;
     private static final long TICK = 250 * MILLIS;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class RotationTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final long INTERVAL = TestCluster.CONFIG.interval().toMillis();

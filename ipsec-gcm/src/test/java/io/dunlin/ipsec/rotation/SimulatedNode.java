@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A node in a {@link RotationSimulation}, with its rotation state, disk, membership view and traffic to all other
  * nodes.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class SimulatedNode implements Outlet {
     private static final byte[] NOTHING = {};
 

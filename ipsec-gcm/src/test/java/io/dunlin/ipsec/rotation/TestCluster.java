@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory cluster for tests. Messages arrive immediately, and time advances in steps of one second. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class TestCluster {
     static final RotationConfig CONFIG = RotationConfig.DEFAULT;
     static final long HOUR = 3_600_000;

@@ -5,6 +5,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Creates state machines whose key exchanges are reproducible from a seed. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class TestRotations {
     private TestRotations() {}
 

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every node of an encrypted cluster participates, even without an encrypted network, because a rotation waits for
  * all live nodes. Gossip members that are not nodes are not involved.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class ClusterKeys {
     private static final PrintableLog LOG = PrintableLog.of(ClusterKeys.class);
 

@@ -13,6 +13,7 @@ import javax.crypto.SecretKey;
  * with that key: a removed node can neither keep nor plant one. Nodes of version 0.3.0 and earlier do not mix, and
  * therefore use the managers' key itself with later versions. Not thread-safe: confined to the key rotation thread.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class GossipKeys {
     private final ClusterKeys.Node node;
     private List<? extends SecretKey> mixed = List.of();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Derives an overlay node's settings from its swarm. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class SwarmSettings {
     private static final PrintableLog LOG = PrintableLog.of(SwarmSettings.class);
 

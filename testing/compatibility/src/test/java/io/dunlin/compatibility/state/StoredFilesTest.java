@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the state files of each release can be read completely. The release's {@code state.txt} lists the
  * expected contents; its first line is the time when the nodes stopped.
  */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 class StoredFilesTest {
     private static final String TIME = "stopped at ";
 
