@@ -81,7 +81,9 @@ public final class Overlay implements Closeable {
     private Overlay(Member member, Member.Attached attached) {
         this.member = member;
         this.attached = attached;
-        this.channels = OverlaySelectorProvider.of(attached.endpoint().socketHost());
+        // A plain assignment would make the verifier load the subclass, before named() can report an old JVM.
+        this.channels = SelectorProvider.class.cast(
+                OverlaySelectorProvider.of(attached.endpoint().socketHost()));
     }
 
     /**
