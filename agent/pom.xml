@@ -143,6 +143,12 @@
                   <exclude>io.netty:*</exclude>
                 </excludes>
               </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>java.util.logging.Logger</pattern>
+                  <shadedPattern>io.dunlin.agent.log.LibraryLogger</shadedPattern>
+                </relocation>
+              </relocations>
               <!-- Only Bouncy Castle is minimized. The other libraries load classes by name and are included whole. -->
               <minimizeJar>true</minimizeJar>
               <filters>

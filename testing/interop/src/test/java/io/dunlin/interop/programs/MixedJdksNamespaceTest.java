@@ -53,6 +53,10 @@ class MixedJdksNamespaceTest {
             client.jvm.send("upload-and-close " + server.name);
             assertThat(server.jvm.awaitValue("received ")).isEqualTo("" + UPLOAD_BYTES);
             assertThat(client.host.overlayNode("status").run()).containsPattern(server.name + " .* pairwise");
+            client.jvm.send("isolation");
+            assertThat(client.jvm.awaitValue("isolation -> "))
+                    .as("the key exchange has not initialized the application's logging")
+                    .startsWith("logging=OwnLogManager");
         }
         capture.assertOnlyEncrypted(members.size() * UPLOAD_BYTES);
     }
