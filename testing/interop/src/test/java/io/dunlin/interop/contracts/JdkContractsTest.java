@@ -72,6 +72,11 @@ class JdkContractsTest {
     /** Later JDKs have corrected these results, and the agent gives the corrected ones on every JDK. */
     private static final List<Pattern> CORRECTED_BY_JDK_25 = List.of(
             accepted(".*\\[closed.*", "throws AsynchronousCloseException.*", "throws ClosedChannelException.*"),
+            // JDK 17 checks the packet before the state of the socket.
+            accepted(
+                    ".*(send|receive)\\(DatagramPacket (null|unaddressed).*",
+                    "throws (NullPointer|IllegalArgument)Exception.*",
+                    "throws (Socket|IllegalBlockingMode)Exception.*"),
             accepted("SocketChannel\\.socket.* connect\\(.*", "throws .*", "throws (Socket|UnknownHost)Exception.*"));
 
     @RegisterExtension
