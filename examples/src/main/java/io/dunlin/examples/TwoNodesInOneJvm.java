@@ -26,8 +26,13 @@ public final class TwoNodesInOneJvm {
                         Overlay.named("right").key(key).join(left.joinAddress()).start()) {
             var alice = left.network().attach(EndpointSpec.named("alice").inMemory());
             var bob = right.network().attach(EndpointSpec.named("bob").inMemory());
-            left.network().peers().await("bob", Duration.ofSeconds(30)).orElseThrow();
-            right.network().peers().await("alice", Duration.ofSeconds(30)).orElseThrow();
+            if (left.network().peers().await("bob", Duration.ofSeconds(30)).isEmpty()
+                    || right.network()
+                            .peers()
+                            .await("alice", Duration.ofSeconds(30))
+                            .isEmpty()) {
+                throw new IOException("the endpoints have not discovered each other");
+            }
 
             var hello = "Hello, Bob".getBytes(StandardCharsets.UTF_8);
             IpAddress from = alice.spec().addresses().getFirst();

@@ -119,7 +119,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 }
             } catch (BadInput e) {
                 if (!ready.completeExceptionally(e)) {
-                    LOG.warn(log, e.getMessage());
+                    LOG.warn(log, String.valueOf(e.getMessage()));
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -39,7 +39,7 @@ public final class Resources implements Closeable {
         try {
             isClosed = true;
             if (!open.isEmpty()) {
-                try (Closeable _ = this::close) {
+                try (Closeable _ = this) { // This closes the rest.
                     open.pop().close();
                 }
             }

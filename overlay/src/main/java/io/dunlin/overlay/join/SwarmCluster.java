@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,8 +208,9 @@ final class SwarmCluster implements Cluster {
         String network = settings.network().name().isPresent()
                 ? settings.network().name().get()
                 : onlyAttachableNetwork();
-        Optional<String> refusal = member().scopeRefusal(
-                        network, Stream.ofNullable(endpoint.spec().service()).toList(), endpoint.labels());
+        String service = endpoint.spec().service();
+        Optional<String> refusal =
+                member().scopeRefusal(network, service == null ? List.of() : List.of(service), endpoint.labels());
         if (refusal.isPresent()) {
             throw new BadInput(refusal.get());
         }

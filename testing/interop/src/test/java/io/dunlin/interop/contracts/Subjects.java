@@ -33,6 +33,7 @@ import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 
 /** Lists the types that are compared, and brings their objects into each state. */
+@SuppressWarnings("UnnamedVariable") // This class is also compiled for Java 17.
 final class Subjects {
     /** Ends a receive or an accept for which nothing can arrive. */
     private static final int SHORT_TIMEOUT_MILLIS = 1;

@@ -28,7 +28,7 @@ public final class Java17 {
         return thread;
     }
 
-    /** @throws NoSuchMethodException on Java 17 */
+    /** Starts a virtual thread, or throws a {@link NoSuchMethodException} on Java 17. */
     public static Thread startVirtual(Runnable task) throws ReflectiveOperationException {
         return (Thread)
                 Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
