@@ -33,7 +33,6 @@ import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 
 /** Lists the types that are compared, and brings their objects into each state. */
-@SuppressWarnings("UnnamedVariable") // This class is also compiled for Java 17.
 final class Subjects {
     /** Ends a receive or an accept for which nothing can arrive. */
     private static final int SHORT_TIMEOUT_MILLIS = 1;
@@ -300,7 +299,7 @@ final class Subjects {
                 })
                 .state("terminated", "new", (g, f) -> {
                     g.shutdown();
-                    var unused = g.awaitTermination(1, TimeUnit.DAYS);
+                    ignore(g.awaitTermination(1, TimeUnit.DAYS));
                 });
     }
 
@@ -328,7 +327,7 @@ final class Subjects {
                 .state("reading", "new", (c, f) -> {
                     c.connect(f.peer()).get();
                     f.accept();
-                    var unused = c.read(ByteBuffer.allocate(1));
+                    ignore(c.read(ByteBuffer.allocate(1)));
                 })
                 .state("input shut down", "connected", (c, f) -> c.shutdownInput())
                 .state("output shut down", "connected", (c, f) -> c.shutdownOutput())
@@ -344,9 +343,12 @@ final class Subjects {
                         "new",
                         (c, f) -> f.connectTo(c.bind(f.anyPort()).getLocalAddress()))
                 .state("accepting", "new", (c, f) -> {
-                    var unused = c.bind(null).accept();
+                    ignore(c.bind(null).accept());
                 })
                 .state("closed", "with a client", (c, f) -> c.close())
                 .state("closed when new", "new", (c, f) -> c.close());
     }
+
+    /** Stands in for {@code var _ =}, because this class is also compiled for Java 17. */
+    private static void ignore(Object unused) {}
 }
