@@ -199,7 +199,7 @@ class AddressAllocationTest {
                     .isInstanceOf(IOException.class)
                     .hasMessage(
                             "endpoint \"e\" has no address: node n1, which owns network \"backend\" and allocates its"
-                                    + " addresses, did not answer: start that node, or assign static addresses to the endpoint");
+                                    + " addresses, did not answer: start that node, check its disk, or assign static addresses to the endpoint");
             joined.attach(EndpointSpec.named("e").address("10.20.0.9").inMemory());
             assertThat(joined.endpoints()).hasSize(2);
         }

@@ -349,8 +349,8 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Sets a directory for this program only, with which it keeps its address and its swarm membership when it
-         * restarts. By default, nothing is stored, and closing releases the address.
+         * Sets a directory for this program only, with which it keeps its address, the access rules and its swarm membership
+         * when it restarts. By default, nothing is stored, and closing releases the address.
          */
         public Builder state(Path directory) {
             state = Optional.of(directory);

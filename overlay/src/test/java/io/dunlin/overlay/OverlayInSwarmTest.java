@@ -100,6 +100,19 @@ class OverlayInSwarmTest {
     }
 
     @Test
+    void aStateDirectoryServesOneProgramAtATime() throws IOException {
+        Path state = directory.resolve("web");
+        Overlay.Builder second = program("other", 3).network("backend").state(state);
+        String token = manager.joinToken(SwarmRole.WORKER);
+        try (Overlay _ =
+                program("web", 2).network("backend").state(state).token(token).start()) {
+            assertThatIOException()
+                    .isThrownBy(second.timeout(Duration.ZERO)::start)
+                    .withMessageStartingWith("another program is using the state directory " + state);
+        }
+    }
+
+    @Test
     void aRefusedTokenFailsWithoutWaiting() throws IOException {
         String revoked = scopedToken();
         swarm.revokeToken("ci");

@@ -225,7 +225,7 @@ final class AddressRequests {
                 ? "this node allocates the addresses of network \"" + attachment.network
                         + "\" but cannot save them: see its log for the cause, such as a full disk"
                 : "node " + owner + ", which owns network \"" + attachment.network
-                        + "\" and allocates its addresses, did not answer: start that node, or assign static addresses to the endpoint";
+                        + "\" and allocates its addresses, did not answer: start that node, check its disk, or assign static addresses to the endpoint";
         attachment.done.accept(new Outcome.TimedOut(reason));
     }
 

@@ -5,6 +5,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.NetworkSpec;
@@ -251,8 +252,17 @@ public final class Member implements Closeable {
     /** Sets the rules of the program's service. Without any, the rules that others have set stay in force. */
     private void setPolicy(OverlayNetwork network) throws IOException {
         if (!wanted.policy().isOpen()) {
+            String service = Objects.requireNonNull(wanted.spec().service());
+            AccessPolicy before = network.policies().get(service);
+            if (!before.isOpen() && !before.equals(wanted.policy())) {
+                LOG.warn(
+                        "replacing the rules of service {} on all nodes: {}, instead of {}",
+                        service,
+                        wanted.policy(),
+                        before);
+            }
             try {
-                network.policies().set(Objects.requireNonNull(wanted.spec().service()), wanted.policy());
+                network.policies().set(service, wanted.policy());
             } catch (IllegalStateException e) {
                 throw new IOException(e.getMessage(), e);
             }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class SwarmCluster implements Cluster {
     private static final PrintableLog LOG = PrintableLog.of(SwarmCluster.class);
     private static final String CREATE_NETWORK =
-            "create one on a manager with \"overlay-node network create --attachable NAME\"";
+            "create one on a manager with \"overlay-node network create --attachable --opt encrypted NAME\"";
 
     /** A manager that lags behind the leader rejects a token that has just been created. Four attempts take a second. */
     private static final int TOLERATED_REJECTIONS = 4;
@@ -72,8 +72,14 @@ final class SwarmCluster implements Cluster {
                     + settings.wording().option("network", "NAME"));
         }
         boolean isMember = directory.isPresent() && SwarmMembership.exists(directory.get());
+        if (isMember) {
+            StateLock.acquire(directory.orElseThrow(), progress, resources);
+        }
         SwarmMembership opened = isMember ? resume() : join();
         resources.add(opened);
+        if (!isMember && directory.isPresent()) { // The join has created it.
+            StateLock.acquire(directory.get(), progress, resources);
+        }
         membership = opened;
         progress.advance();
         progress.blockedBy("no manager of the swarm has sent this node its configuration");
@@ -222,7 +228,7 @@ final class SwarmCluster implements Cluster {
             progress.retryAfter(
                     error.isEmpty()
                             ? "the swarm has no network \"" + network
-                                    + "\": run \"overlay-node network create --attachable " + network
+                                    + "\": run \"overlay-node network create --attachable --opt encrypted " + network
                                     + "\" on a manager"
                             : "cannot reach the swarm's managers: " + error);
         }
