@@ -34,7 +34,7 @@ public final class LowerTask {
             int wanted = file.endsWith("module-info.class") ? MODULE_INFO_RELEASE : release;
             byte[] classFile = Files.readAllBytes(file);
             if (Lowering.releaseOf(classFile) > wanted) {
-                // The compiler plugin recompiles whatever depends on a file with a new time.
+                // The compiler plugin recompiles everything that depends on a file with a new time.
                 FileTime compiled = Files.getLastModifiedTime(file);
                 Files.write(file, Lowering.lower(classFile, wanted));
                 Files.setLastModifiedTime(file, compiled);

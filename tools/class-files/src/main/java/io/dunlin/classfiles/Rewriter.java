@@ -19,7 +19,7 @@ import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
  * Makes one class use the {@link Replacements}. It first redirects calls and method references, and then renames types.
- * Whatever it leaves is for the {@link Gate} to find.
+ * The {@link Gate} finds what it leaves.
  */
 final class Rewriter {
     private final Replacements replacements;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 
 /**
- * Compiles a program among this module's tests for a JDK that is older than the build's. Such a program, and whatever it
+ * Compiles a program among this module's tests for a JDK that is older than the build's. Such a program, and all that it
  * refers to, must therefore be written in Java 17.
  */
 final class OlderClasses {
