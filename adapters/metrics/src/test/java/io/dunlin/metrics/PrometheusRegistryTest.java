@@ -1,5 +1,6 @@
 package io.dunlin.metrics;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -20,6 +21,10 @@ class PrometheusRegistryTest {
     @Test
     void metersHaveTheSameNamesInMicrometersRegistry() throws IOException {
         try (var nodes = ExampleNodes.start()) {
+            // This meter appears with the first probe's reply, which must not arrive between the two readings.
+            await(() -> new Exposition(nodes.first())
+                    .text(TextFormat.PROMETHEUS)
+                    .contains("\ndunlin_path_max_round_trip_seconds"));
             var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new DunlinMetrics(nodes.first()).bindTo(registry);
             Set<String> names = names(new Exposition(nodes.first()).text(TextFormat.PROMETHEUS));
