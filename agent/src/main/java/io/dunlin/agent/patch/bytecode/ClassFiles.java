@@ -9,7 +9,7 @@ import org.objectweb.asm.Opcodes;
  * Reads and rewrites class files of any version.
  *
  * <p>ASM rejects a version that is newer than itself, although it reads all versions in the same way. It is therefore shown
- * a copy with an old version. Methods that a visitor leaves alone, and attributes that ASM does not know, are copied byte
+ * a copy with an old version. Methods that a visitor does not change, and attributes that ASM does not know, are copied byte
  * for byte, and a new kind of constant or instruction still causes an exception.
  */
 public final class ClassFiles {
