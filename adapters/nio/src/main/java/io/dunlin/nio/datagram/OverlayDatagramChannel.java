@@ -1,6 +1,7 @@
 package io.dunlin.nio.datagram;
 
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;

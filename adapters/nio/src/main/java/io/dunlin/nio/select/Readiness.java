@@ -111,13 +111,12 @@ public final class Readiness {
     /**
      * Blocks until an operation may be ready on either network, the timeout elapses, the thread is interrupted or this
      * object is closed. May return spuriously, and leaves the interrupt status unchanged. One thread at a time may wait
-     * to read or accept, and one to write or connect. If a JDK channel is attached, the wait removes the action that
-     * {@code AbstractInterruptibleChannel.begin} has installed, so the caller must install it again.
+     * to read or accept, and one to write or connect.
      *
      * @param op one {@link SelectionKey} bit
      * @param nanos the timeout, or {@link #NO_TIMEOUT}
      */
-    public void await(int op, long nanos) throws IOException {
+    void await(int op, long nanos) throws IOException {
         Sleeper sleeper = sleeper(op);
         int changes = hostChanges;
         SelectableChannel channel = host;

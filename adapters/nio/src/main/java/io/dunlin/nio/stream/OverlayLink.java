@@ -4,6 +4,7 @@ import static java.nio.channels.SelectionKey.OP_CONNECT;
 import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
+import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class OverlayLink implements Link {
     private final OverlaySocketChannel channel;
     private final Readiness readiness;
+    private final BlockingRules blocking;
     private final NonBlockingSocket socket;
     private final ExtraOptions extras = new ExtraOptions();
 
@@ -46,6 +48,7 @@ final class OverlayLink implements Link {
     OverlayLink(OverlaySocketChannel channel, NonBlockingSocket socket) {
         this.channel = channel;
         this.readiness = channel.readiness();
+        this.blocking = new BlockingRules(channel, readiness);
         this.socket = socket;
     }
 
@@ -84,24 +87,19 @@ final class OverlayLink implements Link {
         boolean isConnected = false;
         writeLock.lock();
         try {
-            channel.beginBlocking();
+            blocking.begin();
             if (remote != null) {
                 socket.connect(remote);
             }
             while (!socket.finishConnect()) {
-                await(OP_CONNECT, Timeout.remaining(timeoutMillis, deadline, "Connect timed out"));
+                blocking.await(OP_CONNECT, Timeout.remaining(timeoutMillis, deadline, "Connect timed out"));
             }
             isConnected = true;
             return true;
         } finally {
             writeLock.unlock();
-            channel.endBlocking(isConnected);
+            blocking.end(isConnected);
         }
-    }
-
-    private void await(int op, long nanos) throws IOException {
-        readiness.await(op, nanos);
-        channel.requireOpen();
     }
 
     @Override
@@ -189,18 +187,17 @@ final class OverlayLink implements Link {
         readLock.lock();
         try {
             long deadline = Timeout.deadline(timeoutMillis);
-            channel.beginBlocking();
-            channel.requireOpen();
+            blocking.begin();
             while (true) {
                 count = isReadable() ? socket.read(into, offset, length) : 0;
                 if (count != 0 || !hasRemaining(into, offset, length)) {
                     return count;
                 }
-                await(OP_READ, Timeout.remaining(timeoutMillis, deadline, "Read timed out"));
+                blocking.await(OP_READ, Timeout.remaining(timeoutMillis, deadline, "Read timed out"));
             }
         } finally {
             readLock.unlock();
-            channel.endBlocking(count > 0);
+            blocking.end(count > 0);
         }
     }
 
@@ -264,11 +261,11 @@ final class OverlayLink implements Link {
         long total = 0;
         writeLock.lock();
         try {
-            channel.beginBlocking();
+            blocking.begin();
             requireOutput();
             total += socket.write(from, offset, length);
             while (hasRemaining(from, offset, length)) {
-                await(OP_WRITE, Readiness.NO_TIMEOUT);
+                blocking.await(OP_WRITE, Readiness.NO_TIMEOUT);
                 requireOutput();
                 total += socket.write(from, offset, length);
             }
@@ -280,7 +277,7 @@ final class OverlayLink implements Link {
             return total;
         } finally {
             writeLock.unlock();
-            channel.endBlocking(total > 0);
+            blocking.end(total > 0);
         }
     }
 

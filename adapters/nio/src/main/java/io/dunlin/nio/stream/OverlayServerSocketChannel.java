@@ -4,6 +4,7 @@ import static java.nio.channels.SelectionKey.OP_ACCEPT;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
@@ -43,6 +44,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     private final Routing routing;
     private final @Nullable ProtocolFamily family;
     private final Readiness readiness = new Readiness();
+    private final BlockingRules blocking = new BlockingRules(this, readiness);
     private final NonBlockingListener overlay;
     private final ExtraOptions extras = new ExtraOptions();
     private final Set<SocketOption<?>> supportedOptions;
@@ -236,10 +238,9 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         long deadline = Timeout.deadline(timeoutMillis);
         SocketChannel accepted = null;
         try {
-            begin();
+            blocking.begin();
             while ((accepted = poll()) == null) {
-                readiness.await(OP_ACCEPT, Timeout.remaining(timeoutMillis, deadline, "Accept timed out"));
-                begin(); // Waiting in a JDK selector replaces the thread's interrupt action.
+                blocking.await(OP_ACCEPT, Timeout.remaining(timeoutMillis, deadline, "Accept timed out"));
             }
             return accepted;
         } finally {
@@ -249,8 +250,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
 
     private void endAccept(@Nullable SocketChannel accepted) throws IOException {
         try {
-            end(accepted != null);
-        } catch (AsynchronousCloseException e) {
+            blocking.end(accepted != null);
+        } catch (IOException e) {
             if (accepted != null) {
                 accepted.close();
             }

@@ -200,15 +200,6 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
         return this;
     }
 
-    /** Makes an interrupt of the current thread close the channel, until {@link #endBlocking} is called. */
-    void beginBlocking() {
-        begin();
-    }
-
-    void endBlocking(boolean isCompleted) throws AsynchronousCloseException {
-        end(isCompleted);
-    }
-
     // ------------------------------------------------------------------ options
 
     @Override

@@ -11,6 +11,7 @@ import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
@@ -23,6 +24,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -122,6 +124,27 @@ class ChannelTransferTest {
             accepting.blocked().thread().interrupt();
             assertThatThrownBy(accepting.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
             assertThat(listener.isOpen()).isFalse();
+        }
+    }
+
+    /** An interrupting thread holds a lock that the blocked thread needs, so it must not wait for any other. */
+    @Test
+    void anInterruptDoesNotWaitForTheChannelToClose() throws Exception {
+        ServerSocketChannel listener = workloads.listen(InetAddress.getByName("0.0.0.0"));
+        SocketChannel reader = workloads.connect(WEB).server();
+        var accepting = Background.start(listener::accept).blocked();
+        var reading =
+                Background.start(() -> reader.read(ByteBuffer.allocate(1))).blocked();
+
+        for (Background<?> blocked : List.of(accepting, reading)) {
+            // Closing needs the stack's lock.
+            boolean hasReturned = workloads.webEndpoint.socketHost().withTcp(_ -> {
+                var interrupting = Background.start(Executors.callable(blocked.thread()::interrupt));
+                return interrupting.blocked().result().isDone();
+            });
+
+            assertThat(hasReturned).isTrue();
+            assertThatThrownBy(blocked.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
         }
     }
 

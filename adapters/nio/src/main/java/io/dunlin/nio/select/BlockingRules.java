@@ -1,6 +1,5 @@
-package io.dunlin.nio.datagram;
+package io.dunlin.nio.select;
 
-import io.dunlin.nio.select.Readiness;
 import java.io.IOException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedByInterruptException;
@@ -8,27 +7,30 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectableChannel;
 
 /**
- * Blocks the operations of a datagram channel, and ends them when the thread is interrupted or the channel is closed.
- * The channel's own {@code begin} and {@code end} methods cannot do this, because the JDK selector in which a thread
- * waits replaces their interrupt hook with its own. Thread-safe.
+ * Blocks the operations of a channel, and ends them when the thread is interrupted or the channel is closed. An
+ * interrupted thread closes the channel itself. Thread-safe.
+ *
+ * <p>Channels must not use their own {@code begin} and {@code end} methods instead. On Java 17 and 21, those make the
+ * interrupting thread close the channel while it holds the interrupt lock of the blocked thread, which needs that lock
+ * to enter or leave a JDK selector. Closing waits for the selector, so the two threads would deadlock.
  */
-final class BlockingRules {
+public final class BlockingRules {
     private final SelectableChannel channel;
     private final Readiness readiness;
     private volatile boolean isInterruptible = true;
 
-    BlockingRules(SelectableChannel channel, Readiness readiness) {
+    public BlockingRules(SelectableChannel channel, Readiness readiness) {
         this.channel = channel;
         this.readiness = readiness;
     }
 
     /** Applies the rule of a plain socket: an interrupt closes it only if a virtual thread is waiting. */
-    void ignorePlatformInterrupts() {
+    public void ignorePlatformInterrupts() {
         isInterruptible = false;
     }
 
     /** Throws if an operation cannot start. */
-    void begin() throws IOException {
+    public void begin() throws IOException {
         if (!channel.isOpen()) {
             throw new ClosedChannelException();
         }
@@ -38,7 +40,7 @@ final class BlockingRules {
     }
 
     /** Waits until an operation should be retried. */
-    void await(int op, long nanos) throws IOException {
+    public void await(int op, long nanos) throws IOException {
         boolean ignoresInterrupts = !isInterruptible && !Thread.currentThread().isVirtual();
         boolean wasInterrupted = ignoresInterrupts && Thread.interrupted();
         try {
@@ -54,6 +56,14 @@ final class BlockingRules {
         requireStillOpen();
     }
 
+    /** Ends a blocking operation. Throws if the thread was interrupted, or if closing the channel cut it short. */
+    public void end(boolean isCompleted) throws IOException {
+        closeIfInterrupted();
+        if (!isCompleted) {
+            requireStillOpen();
+        }
+    }
+
     private void closeIfInterrupted() throws IOException {
         if (Thread.currentThread().isInterrupted()) {
             channel.close();
@@ -62,7 +72,7 @@ final class BlockingRules {
     }
 
     /** Throws if the channel has been closed during an operation. */
-    void requireStillOpen() throws AsynchronousCloseException {
+    public void requireStillOpen() throws AsynchronousCloseException {
         if (!channel.isOpen()) {
             throw new AsynchronousCloseException();
         }
