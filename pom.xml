@@ -56,6 +56,8 @@
     <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
     <tests.emulated>**/LinuxXfrmLiveTest.java</tests.emulated>
     <tests.limit>10 m</tests.limit>
+    <!-- The seconds after which a module's JVM is killed. The interrupt of a test's timeout cannot end a deadlock. -->
+    <surefire.timeout>1200</surefire.timeout>
     <!-- Surefire's tag filter. The profile "slow" runs the tests that are excluded here. -->
     <excludedGroups>slow</excludedGroups>
     <!-- The default tests are short, and take less CPU time without the optimizing compiler and the concurrent
@@ -277,6 +279,7 @@
               <jazzer.hooks>false</jazzer.hooks>
               <!-- The timeout of tests that declare none, so that a build always ends. -->
               <junit.jupiter.execution.timeout.default>${tests.limit}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
             <!-- Nodes open links through the proxy that these variables name. Tests must dial only what they set up. -->
             <excludedEnvironmentVariables>HTTPS_PROXY,https_proxy,NO_PROXY,no_proxy</excludedEnvironmentVariables>
@@ -671,6 +674,7 @@
       <id>slow</id>
       <properties>
         <groups>slow</groups>
+        <surefire.timeout>3600</surefire.timeout>
         <excludedGroups />
         <tests.jvm />
       </properties>
@@ -696,6 +700,7 @@
       <id>long</id>
       <properties>
         <tests.limit>2 h</tests.limit>
+        <surefire.timeout>0</surefire.timeout>
         <excludedGroups />
         <tests.jvm />
       </properties>
@@ -718,6 +723,7 @@
                mvn -Pemulated -pl node -am verify -->
       <id>emulated</id>
       <properties>
+        <surefire.timeout>3600</surefire.timeout>
         <excludedGroups />
         <tests.jvm />
       </properties>
@@ -751,6 +757,7 @@
         <fuzz.seconds>60</fuzz.seconds>
         <fuzz.target>*FuzzTest</fuzz.target>
         <tests.limit>1 d</tests.limit>
+        <surefire.timeout>0</surefire.timeout>
         <tests.jvm />
       </properties>
       <build>
