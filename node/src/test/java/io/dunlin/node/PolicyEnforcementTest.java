@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.node.PolicyNodes.Connection;
 import io.dunlin.tcp.UdpFlow;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -213,6 +214,25 @@ class PolicyEnforcementTest {
                 assertResetAfterWriting(revoked.server(), revoked.client());
             }
             kept.assertCarriesData();
+        }
+    }
+
+    /** A probe has an old sequence number, with which a RST would be ignored. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aKeepAliveProbeWithoutARuleResetsBothEnds(boolean isLocal, boolean clientProbes) throws IOException {
+        Endpoint api = isLocal ? nearApi : farApi;
+        allow("api");
+        try (Connection revoked = connect(api, IPV4 + 80, listener)) {
+            allow("cache");
+            var _ = (clientProbes ? api : db).socketHost().withTcp(tcp -> {
+                tcp.connections().forEach(TcpConnection::probePeer);
+                return true;
+            });
+
+            for (Socket end : List.of(revoked.client(), revoked.server())) {
+                assertThatThrownBy(() -> end.getInputStream().read()).isInstanceOf(SocketException.class);
+            }
         }
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the TCP RSTs and ICMP "administratively prohibited" errors for denied packets, and queues them until the
- * current batch has been sent. They cannot be built in place: a closed connection needs two RSTs, and a datagram that
+ * current batch has been sent. They cannot be built in place: a closed connection needs several RSTs, and a datagram that
  * the kernel coalesced has no room for ICMP headers. Confined to the worker's thread. Does not allocate.
  */
 public final class Refusals {
@@ -50,14 +50,14 @@ public final class Refusals {
     private int count;
     private int taken;
 
-    /** The flow hash of the last TCP segment that was refused in this batch. One pair of RSTs answers a whole burst. */
+    /** The flow hash of the last TCP segment that was refused in this batch. One set of RSTs answers a whole burst. */
     private int lastReset;
 
     Refusals() {}
 
     /** Queues the answers to a denied packet, as far as the protocol and the rate limits permit. */
     void add(PacketFlow packet, PacketBatch batch, int index, int vni, Route from, Route to, long nowNanos) {
-        if (count + 2 > CAPACITY) {
+        if (count + 3 > CAPACITY) {
             return;
         }
         if (packet.kind == PacketFlow.Kind.TCP) {
@@ -79,20 +79,22 @@ public final class Refusals {
 
     /**
      * Resets the sender (RFC 9293 section 3.10.7.1), and also the receiver if the connection was established. If the
-     * sequence number is not the one that the receiver expects, its challenge ACK (RFC 5961) is denied and reset in turn.
+     * sequence number is ahead of the one that the receiver expects, its challenge ACK (RFC 5961) is denied and reset in
+     * turn. A RST with an old number is ignored, so a second one covers keep-alive probes and retransmissions.
      */
     private void reset(PacketFlow packet, PacketBatch batch, int index, int vni, Route from, Route to) {
         int tcp = batch.transport(index);
         int sequence = TcpHeader.sequence(batch.memory(), tcp);
+        int payload = batch.start(index) + batch.length(index) - tcp - TcpHeader.headerLength(batch.memory(), tcp);
+        int length = payload + Integer.bitCount(packet.flags & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_FIN));
         if ((packet.flags & TcpHeader.FLAG_ACK) == 0) {
-            int payload = batch.start(index) + batch.length(index) - tcp - TcpHeader.headerLength(batch.memory(), tcp);
-            int end = sequence + payload + Integer.bitCount(packet.flags & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_FIN));
-            queue(writeReset(packet, true, 0, end), vni, to, from);
+            queue(writeReset(packet, true, 0, sequence + length), vni, to, from);
             return;
         }
         int acknowledgment = TcpHeader.acknowledgment(batch.memory(), tcp);
         queue(writeReset(packet, true, acknowledgment, sequence), vni, to, from);
         queue(writeReset(packet, false, sequence, acknowledgment), vni, from, to);
+        queue(writeReset(packet, false, sequence + Math.max(1, length), acknowledgment), vni, from, to);
     }
 
     private int writeReset(PacketFlow packet, boolean isToSender, int sequence, int acknowledgment) {
