@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,26 @@ public final class HttpProxy {
             return Optional.of(parse(url, variable(environment, "NO_PROXY")));
         } catch (IllegalArgumentException e) {
             LOG.warn("HTTPS_PROXY is ignored: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the proxy that the JDK's properties {@code https.proxyHost}, {@code https.proxyPort} and
+     * {@code http.nonProxyHosts} describe. An unusable value is logged and ignored.
+     */
+    public static Optional<HttpProxy> fromProperties(Properties properties) {
+        String host = properties.getProperty("https.proxyHost", "").strip();
+        if (host.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            int port = Integer.parseInt(
+                    properties.getProperty("https.proxyPort", "443").strip());
+            String excluded = properties.getProperty("http.nonProxyHosts", "").replace('|', ',');
+            return Optional.of(new HttpProxy(HostPort.parse(host, port), null, ProxyExclusions.parse(excluded)));
+        } catch (IllegalArgumentException _) {
+            LOG.warn("https.proxyHost is ignored: expected a host name or an address, and a number in https.proxyPort");
             return Optional.empty();
         }
     }

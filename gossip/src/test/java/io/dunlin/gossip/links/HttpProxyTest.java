@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dunlin.gossip.transport.HostPort;
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,5 +70,24 @@ class HttpProxyTest {
                 .isEmpty();
         assertThat(HttpProxy.fromEnvironment(Map.of("HTTPS_PROXY", "a.test", "https_proxy", "b.test", "no_proxy", "c")))
                 .contains(HttpProxy.parse("a.test", "c"));
+    }
+
+    @Test
+    void readsTheSystemPropertiesOfTheJdk() {
+        var properties = new Properties();
+        assertThat(HttpProxy.fromProperties(properties)).isEmpty();
+        properties.setProperty("https.proxyHost", "a.test");
+        properties.setProperty("http.nonProxyHosts", "*.inside.test|10.*");
+
+        HttpProxy proxy = HttpProxy.fromProperties(properties).orElseThrow();
+        assertThat(proxy).hasToString("http://a.test:443");
+        assertThat(List.of("db.inside.test", "10.1.2.3", "100.1.2.3", "outside.test"))
+                .filteredOn(host -> proxy.serves(HostPort.parse(host, 443)))
+                .containsExactly("100.1.2.3", "outside.test");
+
+        properties.setProperty("https.proxyPort", "3128");
+        assertThat(HttpProxy.fromProperties(properties).orElseThrow()).hasToString("http://a.test:3128");
+        properties.setProperty("https.proxyPort", "proxy");
+        assertThat(HttpProxy.fromProperties(properties)).isEmpty();
     }
 }

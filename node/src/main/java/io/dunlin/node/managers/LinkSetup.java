@@ -9,13 +9,15 @@ public final class LinkSetup {
     private LinkSetup() {}
 
     /**
-     * Returns the settings, with the proxy of this process's environment if the options select it.
+     * Returns the settings, with the proxy of this process's environment or system properties if the options select it.
      *
      * @throws IllegalArgumentException if the configured proxy's URL is invalid
      */
     public static LinkSettings of(LinkOptions options) {
         HttpProxy proxy = options.usesEnvironmentProxy()
-                ? HttpProxy.fromEnvironment(System.getenv()).orElse(null)
+                ? HttpProxy.fromEnvironment(System.getenv())
+                        .or(() -> HttpProxy.fromProperties(System.getProperties()))
+                        .orElse(null)
                 : options.proxy().map(url -> HttpProxy.parse(url, "")).orElse(null);
         return new LinkSettings(options.tlsListen().orElse(null), proxy);
     }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The entries of {@code NO_PROXY}. Names are compared as text and are never resolved. An entry that is not understood
- * matches nothing, because the variable is shared with programs that have other syntaxes.
+ * The entries of {@code NO_PROXY} or {@code http.nonProxyHosts}. Names are compared as text and are never resolved. An
+ * entry that is not understood matches nothing, because the variable is shared with programs that have other syntaxes.
  */
 public record ProxyExclusions(List<String> entries) {
     /** Parses a list that is separated by commas or white space. */
@@ -24,8 +24,8 @@ public record ProxyExclusions(List<String> entries) {
     }
 
     private static boolean matches(String entry, HostPort target) {
-        if (entry.equals("*")) {
-            return true;
+        if (entry.endsWith("*")) {
+            return target.host().toLowerCase(Locale.ROOT).startsWith(entry.substring(0, entry.length() - 1));
         }
         InetAddress address = target.address().getAddress();
         try {
