@@ -240,7 +240,7 @@ public final class MulticastStage {
             ForwardingTable.Network network,
             long now) {
         if (Segmenter.largest(batch, i) > network.mtu()) {
-            return DropReason.TOO_BIG; // No ICMP error may answer multicast (RFC 1122 section 3.2.2).
+            return DropReason.TOO_BIG; // IPv4 forbids an ICMP error here (RFC 1122 section 3.2.2).
         }
         Memory memory = batch.memory();
         Receivers receivers = groups.receivers(
