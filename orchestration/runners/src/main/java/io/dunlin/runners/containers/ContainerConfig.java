@@ -10,6 +10,7 @@ import io.dunlin.swarm.Ulimit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Translates a task's specification into the Engine API's request to create a container. {@link ContainerMounts} and
@@ -17,16 +18,16 @@ import java.util.Map;
  */
 final class ContainerConfig {
     private static final double NANO = 1e9;
-    private static final String DEFAULT_LOG_DRIVER = "json-file";
+    private static final String JSON_FILE = "json-file";
 
     private ContainerConfig() {}
 
     /**
      * Returns the request for one run of a task.
      *
-     * @throws IOException if the engine would ignore an option
+     * @throws IOException if the engine would ignore an option, or cannot be asked for its settings
      */
-    static ObjectNode of(TaskOrder task, int run, boolean isPodman) throws IOException {
+    static ObjectNode of(TaskOrder task, int run, TaskEngine engine) throws IOException {
         TaskSpec spec = task.spec();
         ObjectNode container = TaskEngine.object().put("Image", spec.command().getFirst());
         spec.command().stream()
@@ -47,7 +48,7 @@ final class ContainerConfig {
         addLabels(task, run, container.putObject("Labels"));
         ObjectNode host = container.putObject("HostConfig");
         addLimits(spec, host);
-        addLogging(spec, isPodman, host.putObject("LogConfig"));
+        addLogging(spec, logDriver(spec, engine), engine.isPodman(), host.putObject("LogConfig"));
         if (spec.isSet(TaskOption.INIT)) {
             host.put("Init", true);
         }
@@ -104,10 +105,22 @@ final class ContainerConfig {
                 .forEach(entry -> host.withObjectProperty("Sysctls").put(entry.getKey(), entry.getValue()));
     }
 
-    private static void addLogging(TaskSpec spec, boolean isPodman, ObjectNode logging) throws IOException {
-        String driver = spec.get(TaskOption.LOG_DRIVER).orElse(DEFAULT_LOG_DRIVER);
+    /** Options without a driver are those of {@code json-file}, and the engine's default driver might reject them. */
+    private static String logDriver(TaskSpec spec, TaskEngine engine) throws IOException {
+        Optional<String> named = spec.get(TaskOption.LOG_DRIVER);
+        if (named.isPresent()) {
+            return named.get();
+        }
+        return spec.all(TaskOption.LOG_OPT).isEmpty()
+                ? engine.defaultLogDriver().orElse(JSON_FILE)
+                : JSON_FILE;
+    }
+
+    /** Docker adds the {@code log-opts} of its own configuration if the driver is its default one. */
+    private static void addLogging(TaskSpec spec, String driver, boolean isPodman, ObjectNode logging)
+            throws IOException {
         ObjectNode options = logging.put("Type", driver).putObject("Config");
-        boolean isFile = driver.equals(DEFAULT_LOG_DRIVER) || driver.equals("k8s-file");
+        boolean isFile = driver.equals(JSON_FILE) || driver.equals("k8s-file");
         if (isFile) {
             options.put("max-size", "10m");
             if (!isPodman) {

@@ -48,7 +48,7 @@ final class ContainerLaunch {
      * engine completes a request even if the connection is closed, which would leave the container unsupervised.
      */
     RunningTask start(Consumer<String> log) throws IOException {
-        ObjectNode config = ContainerConfig.of(task, run, engine.isPodman());
+        ObjectNode config = ContainerConfig.of(task, run, engine);
         new Images(engine).provide(task, log);
         try {
             undo.push(() -> host.removeFiles(task.id()));

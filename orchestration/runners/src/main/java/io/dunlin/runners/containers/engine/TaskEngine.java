@@ -65,6 +65,15 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
         return Map.copyOf(labels);
     }
 
+    /** Returns the log driver that the Docker daemon gives a container by default. Empty for Podman. */
+    public Optional<String> defaultLogDriver() throws IOException {
+        return isPodman
+                ? Optional.empty()
+                : Optional.ofNullable(client.get("/info", REQUEST_TIMEOUT)
+                        .path("LoggingDriver")
+                        .textValue());
+    }
+
     // ------------------------------------------------------------------ containers
 
     /** Lists the containers of all tasks, including those that have exited. */
