@@ -303,9 +303,14 @@ class TableStoreTest {
         assertThat(large.rows()).isEqualTo(count);
     }
 
+    /** The serial collector removes all garbage only in every fourth full collection (MarkSweepAlwaysCompactCount). */
     private static long usedHeap() {
-        System.gc();
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            Runtime runtime = Runtime.getRuntime();
+            least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
+        }
+        return least;
     }
 }
