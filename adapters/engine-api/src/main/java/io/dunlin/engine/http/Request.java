@@ -1,5 +1,6 @@
 package io.dunlin.engine.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -46,6 +47,12 @@ public final class Request {
     /** Returns the same request for another path. */
     public Request withTarget(RequestTarget other) {
         return new Request(method, other, headers, content, parameters);
+    }
+
+    /** Returns the same request with another body. */
+    public Request withBody(JsonNode body) {
+        byte[] bytes = Json.line(body);
+        return new Request(method, target, headers, () -> bytes, parameters);
     }
 
     public String method() {

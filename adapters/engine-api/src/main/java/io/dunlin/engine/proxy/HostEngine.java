@@ -93,7 +93,7 @@ public final class HostEngine {
 
     /**
      * Returns the version that clients are told to use. It follows an older engine as far as current clients allow, so
-     * that they send the engine what it understands.
+     * that they send the engine what it understands. {@link OlderEngine} covers the remaining versions.
      *
      * @param ping the result of {@link #ping}
      */
@@ -263,10 +263,14 @@ public final class HostEngine {
         return "/v" + version.get().clamp(range.min(), range.max()) + target;
     }
 
+    ApiVersion newestVersion() throws IOException {
+        return versions().max();
+    }
+
     /** Returns whether an engine is present whose newest version is at least the given one. */
     public boolean supports(ApiVersion version) {
         try {
-            return versions().max().compareTo(version) >= 0;
+            return newestVersion().compareTo(version) >= 0;
         } catch (IOException e) {
             return false; // an absent engine supports nothing
         }

@@ -7,6 +7,7 @@ import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.proxy.OlderEngine;
 import io.dunlin.engine.proxy.TaskContainerNames;
 import io.dunlin.engine.wire.MalformedMessageException;
 import io.dunlin.node.local.LocalServer;
@@ -75,7 +76,7 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
         Response response;
         try {
             check(request);
-            request = TaskContainerNames.resolve(request, engine);
+            request = OlderEngine.adapt(TaskContainerNames.resolve(request, engine), engine);
             response = answer(request, account);
         } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             response = failures.toResponse(describe(request), e);
@@ -139,7 +140,8 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
             if (slot == null) {
                 client.send(LongRequests.refusal());
             } else {
-                new Relay(client, head, request.target(), slot).run(engine);
+                byte[] body = client.hasBufferedBody() ? request.body() : null;
+                new Relay(client, head, request.target(), body, slot).run(engine);
             }
         }
     }

@@ -116,9 +116,9 @@ final class Client {
         return body;
     }
 
-    /** Returns the body if a handler has read it. */
-    byte @Nullable [] bufferedBody() {
-        return body;
+    /** Returns whether a handler has read the body. */
+    boolean hasBufferedBody() {
+        return body != null;
     }
 
     private byte[] readBody(long length) throws IOException {

@@ -46,12 +46,18 @@ final class Relay {
     private volatile boolean isBodyRead;
     private volatile @Nullable MalformedMessageException malformedBody;
 
-    Relay(Client client, HttpRequest request, RequestTarget target, LongRequests.Slot slot) {
+    /** Creates a relay that sends {@code buffered} as the body, or else streams the client's. */
+    Relay(
+            Client client,
+            HttpRequest request,
+            RequestTarget target,
+            byte @Nullable [] buffered,
+            LongRequests.Slot slot) {
         this.client = client;
         this.request = request;
         this.target = target;
         this.slot = slot;
-        this.buffered = client.bufferedBody();
+        this.buffered = buffered;
     }
 
     void run(HostEngine engine) throws IOException {
