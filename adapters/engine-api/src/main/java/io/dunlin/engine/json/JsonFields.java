@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * and an absent field has its type's zero value.
  *
  * <p>A value of the wrong type causes an {@link IllegalArgumentException} that names the field's path, and never quotes
- * the value, which may be a secret. The reader remembers which fields were read, so that the caller can refuse the
- * {@linkplain #unread others} or warn about them. Not thread-safe.
+ * the value, which may be a secret. The reader remembers which fields were read, so that the caller can warn about
+ * the {@linkplain #unread others}. Not thread-safe.
  */
 public final class JsonFields {
     private static final int MAX_NAME_IN_PATH = 64;
@@ -92,6 +92,19 @@ public final class JsonFields {
         for (String name : names) {
             read.add(fold(name));
             children.remove(fold(name));
+        }
+    }
+
+    /**
+     * Refuses fields that Docker would honor, and Dunlin cannot.
+     *
+     * @throws IllegalArgumentException if one of them {@linkplain #isSet is set}
+     */
+    public void refuse(String... names) {
+        for (String name : names) {
+            if (isSet(name)) {
+                throw new IllegalArgumentException("Dunlin does not support " + path(name) + ": remove it");
+            }
         }
     }
 

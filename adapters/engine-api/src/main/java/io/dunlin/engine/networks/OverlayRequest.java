@@ -2,6 +2,7 @@ package io.dunlin.engine.networks;
 
 import io.dunlin.docker.engine.StandIns;
 import io.dunlin.engine.json.JsonFields;
+import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
@@ -43,7 +44,9 @@ final class OverlayRequest {
         readOptions(options);
         readIpam(body.object("IPAM"));
         readFamilies(swarmId);
-        refuseTheRest();
+        body.refuse("ConfigFrom");
+        body.ignore("Driver", "CheckDuplicate"); // A duplicate name is always refused, as since API 1.44.
+        UnknownFields.warning(body).ifPresent(warnings::add);
     }
 
     SwarmNetworkSpec spec() {
@@ -160,15 +163,6 @@ final class OverlayRequest {
                 UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
         long high = 0xfdL << 56 | bits & -1L >>> 8;
         return new Cidr(new IpAddress(high, 0), IPV6_PREFIX).toString();
-    }
-
-    private void refuseTheRest() {
-        body.ignore("Driver", "CheckDuplicate"); // A duplicate name is always refused, as since API 1.44.
-        List<String> unread = body.unread();
-        if (!unread.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "an overlay network does not support " + firstOf(unread) + ": omit these fields");
-        }
     }
 
     private static String firstOf(List<String> names) {

@@ -9,6 +9,7 @@ import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
+import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmMember;
@@ -82,7 +83,7 @@ public final class NodeRoutes {
         if (!spec.optionalString("Name").orElse(member.name()).equals(member.name())) {
             throw spec.invalid("Name", "a node cannot be renamed: expected \"" + member.name() + "\"");
         }
-        Updates.requireAllRead(spec);
+        UnknownFields.log(spec, "node update", host.log());
         swarm.updateMember(member.id(), index, role, availability, labels);
         return Response.empty(200);
     }

@@ -11,6 +11,7 @@ import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
+import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
@@ -66,7 +67,7 @@ public final class SwarmRoutes {
         SwarmSpec spec = SwarmSpec.read(body.object("Spec"));
         SwarmSpec.refuseAutolock(body);
         boolean isForced = body.bool("ForceNewCluster");
-        Updates.requireAllRead(body);
+        UnknownFields.log(body, "swarm init", host.log());
 
         LocalNode local = host.local();
         if (isForced && local.state() != LocalNode.State.INACTIVE) {
@@ -107,7 +108,7 @@ public final class SwarmRoutes {
                     "Availability",
                     "a node always joins as active: afterwards, run \"docker node update --availability\" on a manager");
         }
-        Updates.requireAllRead(body);
+        UnknownFields.log(body, "swarm join", host.log());
         requireNoSwarm(host.local());
         if (managers.isEmpty()) {
             throw body.invalid("RemoteAddrs", "expected the address of at least one manager");
@@ -145,7 +146,7 @@ public final class SwarmRoutes {
         JsonFields body = request.json();
         long index = Updates.expectedIndex(request, "swarm");
         SwarmSpec spec = SwarmSpec.read(body);
-        Updates.requireAllRead(body);
+        UnknownFields.log(body, "swarm update", host.log());
         if (request.flag("rotateManagerUnlockKey")) {
             throw ApiException.badRequest("there is no unlock key to rotate: autolock is not supported by Dunlin");
         }

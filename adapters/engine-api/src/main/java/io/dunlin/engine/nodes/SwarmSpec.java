@@ -55,14 +55,17 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot) {
         return spec;
     }
 
-    /** Reads a {@code Spec}. Unsupported fields, such as an external CA, are left unread. */
+    /** Reads a {@code Spec}, and refuses what Dunlin does not support. */
     static SwarmSpec read(JsonFields spec) {
         if (!spec.optionalString("Name").orElse(NAME).equals(NAME)) {
             throw spec.invalid("Name", "a swarm cannot be renamed: expected \"" + NAME + "\"");
         }
         FIXED.forEach(each -> each.check(spec));
         refuseAutolock(spec.object("EncryptionConfig"));
+        spec.refuse("Labels");
+        spec.object("TaskDefaults").refuse("LogDriver");
         JsonFields ca = spec.object("CAConfig");
+        ca.refuse("ExternalCAs", "SigningCACert", "SigningCAKey");
         Duration lifetime = ca.duration("NodeCertExpiry");
         // The managers check the range too, but a request must be refused before it has created a swarm.
         if (!lifetime.isZero() && (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0)) {

@@ -2,10 +2,8 @@ package io.dunlin.engine.nodes;
 
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Request;
-import io.dunlin.engine.json.JsonFields;
-import java.util.List;
 
-/** The checks that the updates of nodes and of the swarm have in common. */
+/** The check that the updates of nodes and of the swarm have in common. */
 final class Updates {
     private Updates() {}
 
@@ -17,13 +15,5 @@ final class Updates {
                     "invalid " + kind + " version '" + text + "': expected the Version.Index that was last read");
         }
         return Long.parseLong(text);
-    }
-
-    /** Refuses a request with fields that nobody has read, since its answer cannot carry a warning. */
-    static void requireAllRead(JsonFields fields) {
-        List<String> unread = fields.unread();
-        if (!unread.isEmpty()) {
-            throw ApiException.badRequest(unread.getFirst() + " is not supported by Dunlin: leave it out");
-        }
     }
 }

@@ -11,6 +11,7 @@ import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
+import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.engine.secrets.Store.Item;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
@@ -93,7 +94,7 @@ public final class SecretRoutes {
         String name = spec.string("Name");
         byte[] data = spec.bytes("Data");
         Map<String, String> labels = spec.stringMap("Labels");
-        refuseTheRest(spec);
+        checkOtherFields(spec);
         return Response.json(201, Json.object().put("ID", store.create(swarm, name, data, labels)));
     }
 
@@ -112,23 +113,19 @@ public final class SecretRoutes {
         }
         byte[] data = spec.bytes("Data");
         Map<String, String> labels = spec.stringMap("Labels");
-        refuseTheRest(spec);
+        checkOtherFields(spec);
         store.update(swarm, item.id(), index, labels, data.length == 0 ? null : data);
         return Response.empty(200);
     }
 
-    private void refuseTheRest(JsonFields spec) {
+    private void checkOtherFields(JsonFields spec) {
         if (spec.isSet("Driver")) {
             throw spec.invalid("Driver", "secret drivers are not supported: give the data itself");
         }
         if (spec.isSet("Templating")) {
             throw spec.invalid("Templating", "templates are not supported: render the " + store.noun() + " first");
         }
-        List<String> unread = spec.unread();
-        if (!unread.isEmpty()) {
-            throw ApiException.badRequest(
-                    "a " + store.noun() + " does not support the field " + unread.getFirst() + ": omit it");
-        }
+        UnknownFields.log(spec, store.noun(), host.log());
     }
 
     private Response delete(Request request) throws IOException {

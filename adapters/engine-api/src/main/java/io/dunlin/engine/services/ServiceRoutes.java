@@ -77,7 +77,8 @@ public final class ServiceRoutes {
     private Response create(Request request) throws IOException {
         Swarm swarm = host.manager();
         var reader = new SpecReader(request.json(), request.version(), SpecWriter.of(swarm));
-        Optional<RegistryCredentials> credentials = credentials(request, reader);
+        var warnings = new ArrayList<String>();
+        Optional<RegistryCredentials> credentials = credentials(request, reader, warnings);
         creation.lock();
         try {
             String name = reader.name().isEmpty() ? freeName(swarm, reader.image()) : reader.name();
@@ -94,8 +95,9 @@ public final class ServiceRoutes {
                                             .map(service::registryCredentials)
                                             .orElse(service))
                                     .id());
-            if (!result.warnings().isEmpty()) {
-                answer.set("Warnings", Json.array(result.warnings()));
+            warnings.addAll(result.warnings());
+            if (!warnings.isEmpty()) {
+                answer.set("Warnings", Json.array(warnings));
             }
             return Response.json(CREATED, answer);
         } finally {
@@ -133,13 +135,15 @@ public final class ServiceRoutes {
             swarm.revertService(service.id(), version); // As in Docker, the specification in the request is ignored.
         } else {
             var reader = new SpecReader(body, request.version(), SpecWriter.of(swarm));
-            Optional<RegistryCredentials> credentials = credentials(request, reader);
+            var headerWarnings = new ArrayList<String>();
+            Optional<RegistryCredentials> credentials = credentials(request, reader, headerWarnings);
             swarm.updateService(null, service.id(), version, current -> {
                 SpecReader.Result result = reader.update(current);
                 warnings.clear(); // The swarm calls this function again if the scheduler's change came first.
                 warnings.addAll(result.warnings());
                 return credentials.map(result.service()::registryCredentials).orElse(result.service());
             });
+            warnings.addAll(headerWarnings);
             if (wantsPreviousCredentials && credentials.isEmpty()) {
                 warnings.add("registryAuthFrom=previous-spec applies only to a rollback: any current registry"
                         + " credentials are kept");
@@ -167,8 +171,9 @@ public final class ServiceRoutes {
         return value.equals(second);
     }
 
-    private static Optional<RegistryCredentials> credentials(Request request, SpecReader reader) {
-        return request.header(RegistryAuth.HEADER).flatMap(header -> RegistryAuth.parse(header, reader.image()));
+    private static Optional<RegistryCredentials> credentials(Request request, SpecReader reader, List<String> warnings) {
+        return request.header(RegistryAuth.HEADER)
+                .flatMap(header -> RegistryAuth.parse(header, reader.image(), warnings::add));
     }
 
     private Response remove(Request request) throws IOException {

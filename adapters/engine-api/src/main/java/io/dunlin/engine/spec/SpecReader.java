@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.json.JsonFields;
+import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.engine.spec.fields.Draft;
 import io.dunlin.engine.spec.fields.FileFields;
 import io.dunlin.engine.spec.fields.NetworkFields;
@@ -20,6 +21,7 @@ import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -40,6 +42,7 @@ public final class SpecReader {
     private static final int MAX_WORDING_LENGTH = 60_000;
 
     private final ObjectNode request;
+    private final Optional<String> unknownFields;
     private final ApiVersion version;
     private final SpecWriter writer;
 
@@ -48,6 +51,7 @@ public final class SpecReader {
 
     public SpecReader(JsonFields request, ApiVersion version, SpecWriter writer) {
         this.request = SpecSchema.read(request);
+        this.unknownFields = UnknownFields.warning(request);
         this.version = version;
         this.writer = writer;
         JsonNode legacy = this.request.remove("Networks");
@@ -113,6 +117,7 @@ public final class SpecReader {
         ServiceDefinition after = draft.service();
 
         var warnings = new ArrayList<>(draft.warnings());
+        unknownFields.ifPresent(warnings::add);
         var annotations = new TreeMap<>(after.annotations());
         annotations.remove(SpecWriter.WORDING);
         ObjectNode wording = Wording.between(writer.plain(after), written);

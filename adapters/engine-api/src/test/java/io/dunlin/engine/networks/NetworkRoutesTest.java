@@ -118,6 +118,11 @@ class NetworkRoutesTest {
     }
 
     @Test
+    void aFieldThatDockerDoesNotKnowIsIgnoredWithAWarning() throws IOException {
+        assertThat(create("back", "'Colour':1").expect(201).text()).contains("ignored: Colour");
+    }
+
+    @Test
     void whatCannotBeHonoredIsRefused() throws IOException {
         Map<String, String> refusals = Map.of(
                 "'IPAM':{'Driver':'infoblox'}", "IPAM.Driver",
@@ -128,8 +133,7 @@ class NetworkRoutesTest {
                 "'Ingress':true,'Attachable':true", "cannot be attachable",
                 "'Options':{'com.docker.network.driver.mtu':'large'}", "mtu",
                 "'Labels':{'io.dunlin.driver-option.encrypted':''}", "reserved",
-                "'Driver':'macvlan','Scope':'swarm'", "Scope",
-                "'FromTheFuture':1", "FromTheFuture");
+                "'Driver':'macvlan','Scope':'swarm'", "Scope");
         for (var refusal : refusals.entrySet()) {
             assertThat(create("back", refusal.getKey()).expect(400).message()).contains(refusal.getValue());
         }

@@ -38,6 +38,8 @@ class SwarmRoutesTest {
         assertRefused(update, "{'Orchestration':{'TaskHistoryRetentionLimit':0}}", "expected 5");
         assertRefused(update, "{'Dispatcher':{'HeartbeatPeriod':1}}", "HeartbeatPeriod");
         assertRefused(update, "{'Labels':{'a':'b'}}", "Labels");
+        assertRefused(update, "{'TaskDefaults':{'LogDriver':{'Name':'none'}}}", "LogDriver");
+        assertRefused(update, "{'CAConfig':{'SigningCAKey':'x'}}", "SigningCAKey");
         assertRefused(update + "&rotateManagerUnlockKey=true", "{}", "no unlock key");
         assertThat(assertRefused(update, "{'CAConfig':{'SigningCAKey':'hush'}}", "SigningCAKey"))
                 .doesNotContain("hush");

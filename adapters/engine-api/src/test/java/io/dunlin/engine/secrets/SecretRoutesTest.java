@@ -95,12 +95,21 @@ class SecretRoutesTest {
     }
 
     @Test
+    void aFieldThatDockerDoesNotKnowIsIgnoredAndLoggedWithoutItsValue() throws IOException {
+        api.post("/secrets/create", spec("a", "b").put("Unknown", TEXT)).expect(201);
+        String index = api.get("/secrets/a").json().at("/Version/Index").asText();
+        api.post("/secrets/a/update?version=" + index, spec("a", "c").put("version", index))
+                .expect(200);
+
+        assertThat(api.log()).singleElement().asString().contains("Unknown").doesNotContain("sandpiper");
+    }
+
+    @Test
     void refusalsNeverQuoteTheData() throws IOException {
         JsonNode named = Json.object().put("Name", "golang");
         List<Object> requests = List.of(
                 spec("a", "b").set("Driver", named),
                 spec("a", "b").set("Templating", named),
-                spec("a", "b").put("Unknown", TEXT),
                 spec("not a name", "b"),
                 spec("a", "b").put("Data", TEXT + "!"),
                 spec("a", "b").put("Data", DATA.substring(0, 24).repeat(40_000)),

@@ -363,13 +363,19 @@ class ServiceRoutesTest {
                 .contains(new RegistryCredentials(me.server(), "", "", "hunter4"));
         assertThat(services.inspect("web").toString()).doesNotContain("hunter", "credentials");
 
-        for (String bad :
-                List.of("X-Registry-Auth: hunter2!", header("hunter2"), header("{'registrytoken':'hunter2'}"))) {
-            assertThat(services.api
-                            .send("POST", services.updateTarget("web"), spec, bad)
-                            .expect(400)
-                            .text())
-                    .doesNotContain("hunter2");
+        Reply token = services.api.send("POST", "/services/create", spec("db"), header("{'registrytoken':'hunter2'}"));
+        assertThat(token.expect(400).text()).contains("registry token").doesNotContain("hunter2");
+    }
+
+    @Test
+    void aMalformedRegistryHeaderIsIgnoredAsInDocker() throws IOException {
+        ObjectNode spec = spec("web", "/Mode/Replicated/Replicas", "0");
+        Reply created = services.api.send("POST", "/services/create", spec, "X-Registry-Auth: null");
+        assertThat(created.expect(201).json().path("Warnings")).isEmpty();
+
+        for (String bad : List.of("X-Registry-Auth: hunter2!", header("hunter2"), header("{'password':['hunter2']}"))) {
+            Reply updated = services.api.send("POST", services.updateTarget("web"), spec, bad);
+            assertThat(updated.expect(200).text()).contains("X-Registry-Auth").doesNotContain("hunter2");
         }
     }
 }

@@ -281,9 +281,25 @@ class SpecFieldsTest {
     }
 
     @Test
+    void aFieldThatDockerDoesNotKnowIsIgnoredWithAWarning() throws IOException {
+        ObjectNode spec = spec("web", "/TaskTemplate/Resources", "{'Reservation':{'MemoryBytes':31457280}}");
+        assertThat(services.post(spec).expect(201).json().path("Warnings").toString())
+                .contains("TaskTemplate.Resources.Reservation");
+        assertThat(services.shown("web").toString()).doesNotContain("31457280");
+
+        // Dockerode repeats the query's parameters in the body, which is no mistake of its user.
+        services.update("web", "/version", "7", "/registryAuthFrom", "'spec'", "/Labels", "{'a':'b'}");
+        assertThat(services.shown("web").at("/Labels/a").asText()).isEqualTo("b");
+    }
+
+    @Test
     void whatCannotBeHonoredIsRefusedByName() throws IOException {
         String refusals = """
-                /Surprise | 1 | does not support Surprise
+                /TaskTemplate/PluginSpec | {'Name':'a'} | does not support TaskTemplate.PluginSpec
+                /TaskTemplate/NetworkAttachmentSpec | {'ContainerID':'a'} | NetworkAttachmentSpec
+                Privileges | {'Seccomp':{'Profile':'e30='}} | Seccomp.Profile
+                Mounts | [{'Source':'/a','Target':'/a','BindOptions':{'ReadOnlyForceRecursive':true}}] | ForceRecursive
+                Mounts | [{'Type':'tmpfs','Target':'/a','TmpfsOptions':{'Options':[['exec']]}}] | TmpfsOptions.Options
                 Image | '' | ContainerSpec.Image
                 Image | 7 | ContainerSpec.Image: expected a string
                 Isolation | 'hyperv' | ContainerSpec.Isolation

@@ -45,7 +45,9 @@ record Field(
         STRINGS,
         MAP,
         OBJECT,
-        OBJECTS
+        OBJECTS,
+        /** A field of any type that Docker would honor. It is refused if it is set, and never shown. */
+        UNSUPPORTED
     }
 
     static Field of(String name, Type type, Field... children) {
@@ -77,7 +79,9 @@ record Field(
     ObjectNode read(JsonFields object) {
         ObjectNode result = Json.object();
         for (Field child : children) {
-            if (object.has(child.name)) {
+            if (child.type == Type.UNSUPPORTED) {
+                object.refuse(child.name);
+            } else if (object.has(child.name)) {
                 JsonNode value = child.readFrom(object);
                 if (child.type != Type.OBJECT && value.size() > child.maxSize) {
                     throw object.invalid(child.name, value.size() + " elements: the maximum is " + child.maxSize);
@@ -100,6 +104,7 @@ record Field(
             case OBJECTS ->
                 Json.array()
                         .addAll(parent.objects(name).stream().map(this::read).toList());
+            case UNSUPPORTED -> throw new AssertionError(name + " is never read");
         };
     }
 
@@ -132,13 +137,13 @@ record Field(
             case BOOLEAN -> !value.asBoolean();
             case INTEGER, NUMBER -> value.asDouble() == 0;
             case STRINGS, MAP, OBJECTS -> value.isEmpty();
-            case OBJECT -> false;
+            case OBJECT, UNSUPPORTED -> false;
         };
     }
 
     private JsonNode canonicalValue(JsonNode value) {
         return switch (type) {
-            case STRING, BOOLEAN, STRINGS -> value;
+            case STRING, BOOLEAN, STRINGS, UNSUPPORTED -> value;
             case INTEGER -> LongNode.valueOf(value.asLong());
             case NUMBER -> value.canConvertToExactIntegral() ? LongNode.valueOf(value.asLong()) : value;
             case MAP -> {

@@ -9,16 +9,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
-import java.util.List;
 
 /**
- * The fields of Docker's {@code ServiceSpec} that Dunlin accepts, in the order of Docker's answers. A request that sets
- * any other field is refused.
+ * The fields of Docker's {@code ServiceSpec}, in the order of Docker's answers. Any other field is ignored, as in Docker,
+ * so the list must also have those that Dunlin does not support.
  */
 public final class SpecSchema {
     private static final int MAX_FILES = 256;
     private static final int MAX_WORDS = 4096;
-    private static final int MAX_NAMES_IN_ERROR = 8;
     private static final JsonNode ZERO = LongNode.valueOf(0);
 
     private static final Field FILE = object(
@@ -35,20 +33,36 @@ public final class SpecSchema {
                     string("Target"),
                     bool("ReadOnly"),
                     string("Consistency"),
-                    object("BindOptions", string("Propagation"), bool("CreateMountpoint")),
+                    object(
+                            "BindOptions",
+                            string("Propagation"),
+                            unsupported("NonRecursive"),
+                            bool("CreateMountpoint"),
+                            unsupported("ReadOnlyNonRecursive"),
+                            unsupported("ReadOnlyForceRecursive")),
                     object(
                             "VolumeOptions",
                             bool("NoCopy"),
                             map("Labels"),
+                            unsupported("Subpath"),
                             object("DriverConfig", string("Name"), map("Options"))),
-                    object("TmpfsOptions", integer("SizeBytes"), integer("Mode")))
+                    unsupported("ImageOptions"),
+                    object("TmpfsOptions", integer("SizeBytes"), integer("Mode"), unsupported("Options")))
             .atMost(MAX_FILES);
 
     private static final Field PRIVILEGES = object(
             "Privileges",
-            object("CredentialSpec").orElse(NullNode.instance),
-            object("SELinuxContext").orElse(NullNode.instance),
-            object("Seccomp", choice("Mode", "default")).since(44),
+            object("CredentialSpec", unsupported("Config"), unsupported("File"), unsupported("Registry"))
+                    .orElse(NullNode.instance),
+            object(
+                            "SELinuxContext",
+                            unsupported("Disable"),
+                            unsupported("User"),
+                            unsupported("Role"),
+                            unsupported("Type"),
+                            unsupported("Level"))
+                    .orElse(NullNode.instance),
+            object("Seccomp", choice("Mode", "default"), unsupported("Profile")).since(44),
             object("AppArmor", choice("Mode", "default")).since(44),
             bool("NoNewPrivileges").since(44));
 
@@ -102,11 +116,14 @@ public final class SpecSchema {
                     .since(41),
             integer("OomScoreAdj").since(46));
 
-    private static final Field NETWORKS = objects("Networks", string("Target"), strings("Aliases"));
+    private static final Field NETWORKS =
+            objects("Networks", string("Target"), strings("Aliases"), unsupported("DriverOpts"));
 
     private static final Field TASK = object(
             "TaskTemplate",
             CONTAINER,
+            unsupported("PluginSpec"),
+            unsupported("NetworkAttachmentSpec"),
             object(
                     "Resources",
                     object(
@@ -114,7 +131,7 @@ public final class SpecSchema {
                             integer("NanoCPUs"),
                             integer("MemoryBytes"),
                             integer("Pids").since(41)),
-                    object("Reservations", integer("NanoCPUs"), integer("MemoryBytes")),
+                    object("Reservations", integer("NanoCPUs"), integer("MemoryBytes"), unsupported("GenericResources")),
                     integer("SwapBytes").keepingZero().since(52),
                     integer("MemorySwappiness").keepingZero().since(52)),
             object(
@@ -172,15 +189,7 @@ public final class SpecSchema {
      * @throws IllegalArgumentException if a field has the wrong type, or is not supported
      */
     public static ObjectNode read(JsonFields request) {
-        ObjectNode spec = SERVICE.read(request);
-        List<String> unsupported = request.unread();
-        if (!unsupported.isEmpty()) {
-            throw new IllegalArgumentException("Dunlin does not support "
-                    + String.join(
-                            ", ", unsupported.stream().limit(MAX_NAMES_IN_ERROR).toList())
-                    + (unsupported.size() == 1 ? ": remove it" : ": remove them"));
-        }
-        return spec;
+        return SERVICE.read(request);
     }
 
     /** Returns a specification as Docker would return it. Two results are equal if they say the same. */
@@ -202,6 +211,10 @@ public final class SpecSchema {
                 integer("Monitor").since(25),
                 Field.of("MaxFailureRatio", Field.Type.NUMBER).orElse(ZERO).since(25),
                 choice("Order", "stop-first", "start-first").since(29));
+    }
+
+    private static Field unsupported(String name) {
+        return Field.of(name, Field.Type.UNSUPPORTED);
     }
 
     private static Field string(String name) {
