@@ -60,7 +60,7 @@ final class ConfigCommand extends CommandGroup {
         @Parameters(
                 index = "1",
                 paramLabel = "FILE",
-                description = "The file that contains the config (up to 500 KiB), or - for standard input.")
+                description = "The file that contains the config (up to 1000 KiB), or - for standard input.")
         private String file = "";
 
         @Option(

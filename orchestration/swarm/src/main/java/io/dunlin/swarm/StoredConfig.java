@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public interface StoredConfig {
     /** The maximum size of a config, in bytes. */
-    int MAX_BYTES = 500 << 10;
+    int MAX_BYTES = 1000 << 10;
 
     String id();
 

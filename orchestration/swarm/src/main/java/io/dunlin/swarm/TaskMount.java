@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. This is a class rather than a record so that settings can be added compatibly.
  */
 public final class TaskMount {
-    private static final Pattern VOLUME_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{1,254}");
+    /** Each volume driver has its own rules for names, so this only excludes what is meant as a host path. */
+    private static final Pattern VOLUME_NAME = Pattern.compile("[^/.~].{1,254}");
+
     private static final List<String> PROPAGATIONS =
             List.of("rprivate", "private", "rshared", "shared", "rslave", "slave");
     private static final int OCTAL = 8;
@@ -125,6 +127,9 @@ public final class TaskMount {
                 text.matches("[^:]+:[^:]+(:r[ow])?"),
                 "\"" + text + "\": expected type=volume,source=NAME,target=PATH or SOURCE:TARGET[:ro]");
         String[] parts = text.split(":", -1);
+        require(
+                parts[0].indexOf('/') <= 0 || parts[0].contains("{{"),
+                "source \"" + parts[0] + "\": expected an absolute host path, or a volume name without a slash");
         TaskMount mount = of(parts[0].startsWith("/") ? Type.BIND : Type.VOLUME, parts[0], parts[1]);
         return text.endsWith(":ro") ? mount.readOnly() : mount;
     }

@@ -59,6 +59,7 @@ class TaskOptionTest {
             config          | src=c,target=/run/secrets/c        | source=c,target=/run/secrets/c,uid=0,gid=0,mode=0444
             mount           | data:/var//db/:ro                  | type=volume,source=data,target=/var/db,readonly
             mount           | dst=/t,type=TMPFS,tmpfs-size=1k    | type=tmpfs,target=/t,tmpfs-size=1024
+            mount           | src=share/a@1,dst=/n               | type=volume,source=share/a@1,target=/n
             mount           | dst=/n,"volume-opt=o=addr=nas,rw"  | type=volume,target=/n,"volume-opt=o=addr=nas,rw"
             """)
     void dockerSyntaxIsStoredInOneForm(String option, String text, String stored) {
@@ -76,6 +77,8 @@ class TaskOptionTest {
             sysctl          | net.a/../../b=1                | NAME=VALUE
             dns             | example.org                    | an IP address
             mount           | src=/srv,dst=/srv              | type=bind for a host directory
+            mount           | src=./srv,dst=/srv             | type=bind for a host directory
+            mount           | srv/www:/srv                   | an absolute host path
             mount           | type=bind,src=/a,dst=/b,tmpfs-size=1 | does not apply to type=bind
             mount           | type=volume,taget=/a           | unknown field "taget"
             config          | src=c,target=../c              | config c, target

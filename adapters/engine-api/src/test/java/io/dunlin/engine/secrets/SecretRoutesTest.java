@@ -123,4 +123,12 @@ class SecretRoutesTest {
         }
         assertThat(api.swarm().secrets()).isEmpty();
     }
+
+    @Test
+    void aConfigCanBeAsLargeAsInDocker() throws IOException {
+        ObjectNode spec = Json.object().put("Name", "large").put("Data", new byte[1000 << 10]);
+        api.post("/configs/create", spec).expect(201);
+        assertThat(api.get("/configs/large").json().at("/Spec/Data").binaryValue())
+                .hasSize(1000 << 10);
+    }
 }
