@@ -25,10 +25,14 @@ record EventSelection(Optional<Instant> since, Optional<Instant> until, Filters 
         if (since.isPresent() && until.isPresent() && since.get().isAfter(until.get())) {
             throw ApiException.badRequest("since (" + since.get() + ") must not be after until (" + until.get() + ")");
         }
-        String[] keys = Stream.of(SWARM_TYPES, ENGINE_TYPES, OTHER_FILTERS)
-                .flatMap(List::stream)
-                .toArray(String[]::new);
-        return new EventSelection(since, until, request.filters(keys));
+        // Docker ignores an unknown filter. It is removed, because Podman would refuse it.
+        Filters filters = request.anyFilters();
+        for (String key : filters.keys()) {
+            if (Stream.of(SWARM_TYPES, ENGINE_TYPES, OTHER_FILTERS).noneMatch(known -> known.contains(key))) {
+                filters = filters.with(key, List.of());
+            }
+        }
+        return new EventSelection(since, until, filters);
     }
 
     private static Optional<Instant> time(Request request, String name) {

@@ -117,6 +117,14 @@ public final class Filters {
         return true;
     }
 
+    /** Like {@link #matchesLabels}, but NAME= matches any value. SwarmKit filters its own objects in this way. */
+    public boolean matchesSwarmLabels(String key, Map<String, String> labels) {
+        List<String> relaxed = values(key).stream()
+                .map(filter -> filter.replaceFirst("^([^=]*)=$", "$1"))
+                .toList();
+        return with(key, relaxed).matchesLabels(key, labels);
+    }
+
     /** Returns a copy in which a key has other values. Without values, the key is removed. */
     public Filters with(String key, List<String> replacement) {
         Map<String, List<String>> copy = new TreeMap<>(values);

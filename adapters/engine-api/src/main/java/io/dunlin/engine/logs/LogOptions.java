@@ -38,7 +38,7 @@ record LogOptions(
                 request.query("since").map(DockerTime::parseUnix).filter(Instant.EPOCH::isBefore));
     }
 
-    /** As in Docker, a negative number selects all lines. */
+    /** A negative number selects all lines, as in a container's log. Docker refuses it for a service. */
     private static OptionalInt tail(String text) {
         if (text.matches("all|-[1-9][0-9]*")) {
             return OptionalInt.empty();

@@ -60,8 +60,8 @@ public final class NodeRoutes {
     private static boolean matches(Filters filters, SwarmMember member) {
         return filters.matchesPrefix("id", member.id())
                 && (filters.matchesPrefix("name", member.hostname()) || filters.matchesPrefix("name", member.name()))
-                && filters.matchesLabels("label", member.engineLabels())
-                && filters.matchesLabels("node.label", member.labels())
+                && filters.matchesSwarmLabels("label", member.engineLabels())
+                && filters.matchesSwarmLabels("node.label", member.labels())
                 && filters.matchesAny("role", member.role().name()::equalsIgnoreCase)
                 && filters.matchesAny("membership", "accepted"::equalsIgnoreCase);
     }

@@ -56,7 +56,7 @@ public final class SecretRoutes {
             if (filters.matchesPrefix("id", item.id())
                     && filters.matchesPrefix("name", item.name())
                     && filters.matches("names", item.name())
-                    && filters.matchesLabels("label", item.labels())) {
+                    && filters.matchesSwarmLabels("label", item.labels())) {
                 render(swarm, item).ifPresent(all::add);
             }
         }

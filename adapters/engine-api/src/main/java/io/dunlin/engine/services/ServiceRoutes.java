@@ -65,7 +65,8 @@ public final class ServiceRoutes {
                 && filters.matchesAny("name", prefix -> name.startsWith(prefix.toLowerCase(Locale.ROOT)))
                 && filters.matches("mode", service.replicas().mode().text())
                 && filters.matches("runtime", "container")
-                && (!filters.has("label") || filters.matchesLabels("label", SpecWriter.labels(service.definition())));
+                && (!filters.has("label")
+                        || filters.matchesSwarmLabels("label", SpecWriter.labels(service.definition())));
     }
 
     private Response inspect(Request request) throws IOException {

@@ -90,7 +90,7 @@ final class TaskFilter implements Predicate<SwarmTask> {
                 && filters.matches("node", task.nodeId())
                 && filters.matches("runtime", "container")
                 && filters.matches(DESIRED_STATE, inventory.status(task).desired())
-                && (!filters.has("label") || filters.matchesLabels("label", labels(task)));
+                && (!filters.has("label") || filters.matchesSwarmLabels("label", labels(task)));
     }
 
     /** Returns the service's labels. If it has been removed, the container's labels still name the task's stack. */

@@ -164,6 +164,8 @@ class EventRoutesTest {
         assertThat(past(filters("{\"secret\":[\"alph\"]}")))
                 .containsExactly("secret create alpha", "secret remove alpha");
         assertThat(past(filters("{\"label\":[\"name=beta\"]}"))).containsExactly("secret create beta");
+        assertThat(past(filters("{\"label\":[\"name=beta\"],\"color\":[\"red\"]}")))
+                .containsExactly("secret create beta");
         assertThat(past(filters("{\"scope\":[\"local\"]}"))).isEmpty();
         assertThat(past(filters("{\"container\":[\"web\"]}"))).isEmpty();
         assertThat(api.get("/events?since=" + unix(Instant.now()) + "&until="
@@ -173,7 +175,6 @@ class EventRoutesTest {
                 .isEmpty();
         api.get("/events?since=2&until=1").expect(400);
         api.get("/events?since=soon").expect(400);
-        api.get("/events?" + filters("{\"bogus\":[\"x\"]}")).expect(400);
     }
 
     @Test

@@ -131,4 +131,13 @@ class SecretRoutesTest {
         assertThat(api.get("/configs/large").json().at("/Spec/Data").binaryValue())
                 .hasSize(1000 << 10);
     }
+
+    @Test
+    void aLabelFilterWithAnEmptyValueMatchesAnyValue() throws IOException {
+        api.swarm().createSecret("with", new byte[1], Map.of("tier", "front"));
+        api.swarm().createSecret("without", new byte[1]);
+        JsonNode found = api.get("/secrets?" + ApiClient.filters("{\"label\":[\"tier=\"]}"))
+                .json();
+        assertThat(found.findValuesAsText("Name")).containsExactly("with");
+    }
 }
