@@ -15,7 +15,10 @@ import java.util.List;
 
 /** One of Netty's HTTP decoders, with limits, which is called directly instead of by a pipeline. */
 final class Decoder {
-    /** The limit on the start line, and on all headers together. Build arguments and registry logins go there. */
+    /** Docker's limit on the start line. Dockerode repeats the data of a secret or config in the query. */
+    static final int MAX_LINE_BYTES = 1 << 20;
+
+    /** The limit on all headers together. Registry logins go there. */
     static final int MAX_HEAD_BYTES = 64 * 1024;
 
     /** A header takes far more memory than its few bytes on the wire, so their number is limited too. */
@@ -51,7 +54,7 @@ final class Decoder {
     private static HttpDecoderConfig config(HeaderCount headers) {
         var factory = DefaultHttpHeadersFactory.headersFactory().withNameValidator(headers);
         return new HttpDecoderConfig()
-                .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEAD_BYTES)
                 .setMaxChunkSize(Integer.MAX_VALUE)
                 .setHeadersFactory(factory)

@@ -14,7 +14,7 @@ public final class MalformedMessageException extends IOException {
         super(
                 switch (failure) {
                     case TooLongHttpLineException _ ->
-                        "the HTTP line is too long: expected at most " + Decoder.MAX_HEAD_BYTES + " bytes";
+                        "the HTTP line is too long: expected at most " + Decoder.MAX_LINE_BYTES + " bytes";
                     case TooLongHttpHeaderException _ ->
                         "the HTTP headers are too large: expected at most " + Decoder.MAX_HEADERS + " headers and "
                                 + Decoder.MAX_HEAD_BYTES + " bytes";

@@ -125,6 +125,13 @@ class SecretRoutesTest {
     }
 
     @Test
+    void theLargestSecretMayBeRepeatedInTheQueryAsDockerodeDoes() throws IOException {
+        ObjectNode spec = Json.object().put("Name", "large").put("Data", new byte[500 << 10]);
+        api.post("/secrets/create?Name=large&Data=" + spec.path("Data").asText(), spec)
+                .expect(201);
+    }
+
+    @Test
     void aConfigCanBeAsLargeAsInDocker() throws IOException {
         ObjectNode spec = Json.object().put("Name", "large").put("Data", new byte[1000 << 10]);
         api.post("/configs/create", spec).expect(201);

@@ -124,7 +124,7 @@ class ApiServerTest {
                 bad("HTTP/2", 400, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
                 bad("escape", 400, "GET /version?a=hunter2%zz HTTP/1.1\r\n\r\n"),
                 bad("header", 400, POST + "hunter2\r\n\r\n"),
-                bad("long line", 414, "GET /" + "a".repeat(70_000)),
+                bad("long line", 414, "GET /" + "a".repeat(1_100_000)),
                 bad("long header", 431, POST + "A: " + "a".repeat(70_000)),
                 bad("many headers", 431, POST + "A: a\r\n".repeat(300)),
                 bad("two lengths", 400, POST + "Content-Length: 1\r\nContent-Length: 2\r\n\r\n{}"),
