@@ -54,16 +54,6 @@ public final class SpecReader {
         this.unknownFields = UnknownFields.warning(request);
         this.version = version;
         this.writer = writer;
-        JsonNode legacy = this.request.remove("Networks");
-        if (legacy != null && !legacy.isEmpty()) {
-            ObjectNode template = this.request.withObjectProperty("TaskTemplate");
-            if (template.path("Networks").isEmpty()) {
-                template.set("Networks", legacy);
-            } else if (!template.path("Networks").equals(legacy)) {
-                throw new IllegalArgumentException(
-                        "invalid Networks: it differs from TaskTemplate.Networks, which " + "replaces it: remove it");
-            }
-        }
     }
 
     /** Returns the service's name, or an empty string if the client has left the choice to the swarm. */
@@ -133,7 +123,7 @@ public final class SpecReader {
     private ObjectNode complete(String name, JsonNode shown) {
         ObjectNode spec = request.deepCopy().put("Name", name);
         SpecSchema.copyNewer(version.minor(), shown, spec);
-        NetworkFields.resolve(spec, writer.references());
+        NetworkFields.resolve(spec, shown, writer.references());
         FileFields.resolve(spec, writer.references());
         ObjectNode mode = spec.withObjectProperty("Mode");
         if (mode.isEmpty()) {

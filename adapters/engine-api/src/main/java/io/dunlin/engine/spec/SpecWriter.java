@@ -3,6 +3,7 @@ package io.dunlin.engine.spec;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.spec.fields.LabelFields;
+import io.dunlin.engine.spec.fields.NetworkFields;
 import io.dunlin.engine.spec.fields.PortFields;
 import io.dunlin.engine.spec.fields.References;
 import io.dunlin.engine.spec.fields.Rendering;
@@ -60,6 +61,7 @@ public final class SpecWriter {
             return spec;
         }
         Wording.apply(Json.parse(wording.getBytes(StandardCharsets.UTF_8)), spec);
+        NetworkFields.updateObsoleteList(spec);
         return SpecSchema.canonical(spec);
     }
 

@@ -414,4 +414,23 @@ class SpecFieldsTest {
             collect(node.get(i), path + "/" + i, fields);
         }
     }
+
+    @Test
+    void theObsoleteListOfNetworksReadsBackAndFollowsTheTaskTemplate() throws IOException {
+        services.create(spec("web", "/Networks", "[{'Target':'back'}]"));
+        JsonNode shown = services.shown("web");
+        assertThat(shown.at("/Networks/0/Target").asText()).isEqualTo(services.networkId("back"));
+        assertThat(shown.at("/TaskTemplate/Networks")).isEqualTo(shown.path("Networks"));
+
+        services.update("web", "/TaskTemplate/Networks", "[{'Target':'front'}]");
+        assertThat(services.shown("web").findValuesAsText("Target"))
+                .hasSize(2)
+                .containsOnly(services.networkId("front"));
+
+        // A client that changes or empties one list of what it has read sends the other one back.
+        services.update("web", "/Networks", "[{'Target':'back'}]");
+        assertThat(services.definition("web").network()).contains("back");
+        services.update("web", "/TaskTemplate/Networks", "[]");
+        assertThat(services.shown("web").findValuesAsText("Target")).isEmpty();
+    }
 }

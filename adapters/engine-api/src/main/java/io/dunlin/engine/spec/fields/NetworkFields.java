@@ -25,12 +25,19 @@ import java.util.Set;
 public final class NetworkFields implements Subject {
     private static final String NETWORKS = TEMPLATE + "/Networks";
 
+    /** The field of the service itself that {@link #NETWORKS} replaced in API 1.25. */
+    private static final String OBSOLETE = "Networks";
+
     /**
      * Replaces the names in a client's specification with IDs.
      *
+     * @param shown the service's current specification, or a missing node
      * @throws ApiException with status 404 if a network does not exist
      */
-    public static void resolve(ObjectNode spec, References references) {
+    public static void resolve(ObjectNode spec, JsonNode shown, References references) {
+        if (prefersObsoleteList(spec, shown)) {
+            spec.withObject(TEMPLATE).set(OBSOLETE, spec.get(OBSOLETE));
+        }
         for (JsonNode attachment : spec.at(NETWORKS)) {
             String target = attachment.path("Target").asText();
             SwarmNetwork network = references.findNetwork(target).orElseThrow(() -> notFound(target));
@@ -39,6 +46,24 @@ public final class NetworkFields implements Subject {
                         NETWORKS, "a service cannot be attached to the ingress network \"" + target + "\"", null);
             }
             ((ObjectNode) attachment).put("Target", network.id());
+        }
+        updateObsoleteList(spec);
+    }
+
+    /** The list in the task template wins, as in Docker, unless the client has left it out or changed only the other. */
+    private static boolean prefersObsoleteList(JsonNode spec, JsonNode shown) {
+        JsonNode obsolete = spec.path(OBSOLETE);
+        JsonNode current = spec.at(NETWORKS);
+        boolean isUnchanged = obsolete.equals(shown.path(OBSOLETE));
+        return !obsolete.isEmpty()
+                && (current.isMissingNode()
+                        || (!isUnchanged && (current.isEmpty() || current.equals(shown.at(NETWORKS)))));
+    }
+
+    /** Makes the obsolete list of a specification, if it has one, repeat that of the task template. */
+    public static void updateObsoleteList(ObjectNode spec) {
+        if (!spec.path(OBSOLETE).isEmpty()) {
+            spec.putArray(OBSOLETE).addAll(spec.at(NETWORKS).valueStream().toList());
         }
     }
 
