@@ -75,9 +75,23 @@ public final class EngineApiSocket implements Closeable {
         }
         try {
             Path path = path(setting);
+            Path directory = Objects.requireNonNull(path.getParent());
+            boolean ownsDirectory = setting.path().isEmpty() || Files.notExists(directory);
+            SocketGroup group = setting.group().isPresent()
+                    ? SocketGroup.named(setting.group().get())
+                    : null;
             var daemon = new DaemonHost(host, node, path, engineDirectory, log);
             served = new Served(
                     daemon, setting.path().isPresent() ? EngineSocket.start(daemon, path) : bindInTurn(daemon, path));
+            if (group != null) {
+                group.share(path);
+                if (ownsDirectory) {
+                    group.shareDirectory(directory);
+                }
+                if (setting.path().isEmpty()) {
+                    SocketGroup.allowPassage(ControlPath.directory(System.getenv()));
+                }
+            }
             status = EngineApiStatus.served(path);
             LOG.info(log, "Engine API socket " + path);
         } catch (IOException | BadInput e) {

@@ -200,7 +200,9 @@ class DaemonEngineApiTest {
                             EngineApiSetting.parse(socket(1).toString()), Optional.empty()))
                     .hasMessageContainingAll("a running node listens", socket(1).toString());
 
-            second.openEngineApi(new EngineApiSetting(true, Optional.of(socket(1)), false), Optional.empty());
+            second.openEngineApi(
+                    new EngineApiSetting(true, Optional.of(socket(1)), false, Optional.empty()),
+                    Optional.empty());
             var _ = second.start(Optional.empty());
 
             assertThat(log)
@@ -224,6 +226,30 @@ class DaemonEngineApiTest {
         try (var _ = Daemon.start(file, directory.resolve("state"), log::add)) {
             assertThat(get(1, "/info").text("/Swarm/LocalNodeState")).isEqualTo("inactive");
         }
+    }
+
+    @Test
+    void aGroupCanBeGivenAccessToTheSocket() throws IOException {
+        Path socket = directory.resolve("shared/docker.sock");
+        // Only root can give a file to a group of which it is no member.
+        int own = (Integer) Files.getAttribute(directory, "unix:gid");
+        int group = own == 0 ? 4242 : own;
+        try (NodeHost host = newHost(1)) {
+            assertThatThrownBy(() ->
+                            host.openEngineApi(EngineApiSetting.parse(socket + ",group=no-such"), Optional.empty()))
+                    .hasMessageContaining("group \"no-such\" does not exist");
+
+            host.openEngineApi(EngineApiSetting.parse(socket + ",group=" + group), Optional.empty());
+
+            for (Path file : List.of(socket, directory.resolve("shared"))) {
+                assertThat(Files.getAttribute(file, "unix:gid")).isEqualTo(group);
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .isEqualTo(file.equals(socket) ? "rw-rw----" : "rwx--x---");
+            }
+        }
+        assertThat(EngineApiSetting.parse("group=docker"))
+                .isEqualTo(new EngineApiSetting(true, Optional.empty(), true, Optional.of("docker")));
+        assertThatThrownBy(() -> EngineApiSetting.parse("false,group=docker")).hasMessageContaining("group=NAME");
     }
 
     @Test

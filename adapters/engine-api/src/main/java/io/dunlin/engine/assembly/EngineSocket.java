@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Engine API of one node on a Unix socket that only its owner may open. Starting it only binds the socket and
+ * The Engine API of one node on a Unix socket that is created with mode 0600. Starting it only binds the socket and
  * begins to record the swarm's events: the routes, Netty and Jackson are loaded when the first client connects.
  * Thread-safe.
  */
