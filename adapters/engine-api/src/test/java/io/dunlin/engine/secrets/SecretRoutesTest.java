@@ -140,6 +140,14 @@ class SecretRoutesTest {
     }
 
     @Test
+    void aNameFilterIgnoresCase() throws IOException {
+        api.swarm().createSecret("Word", new byte[1]);
+        for (String filter : List.of("{\"name\":[\"wO\"]}", "{\"names\":[\"wORD\"]}")) {
+            assertThat(api.get("/secrets?" + ApiClient.filters(filter)).json()).hasSize(1);
+        }
+    }
+
+    @Test
     void aLabelFilterWithAnEmptyValueMatchesAnyValue() throws IOException {
         api.swarm().createSecret("with", new byte[1], Map.of("tier", "front"));
         api.swarm().createSecret("without", new byte[1]);

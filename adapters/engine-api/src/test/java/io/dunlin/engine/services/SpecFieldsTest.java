@@ -433,4 +433,21 @@ class SpecFieldsTest {
         services.update("web", "/TaskTemplate/Networks", "[]");
         assertThat(services.shown("web").findValuesAsText("Target")).isEmpty();
     }
+
+    @Test
+    void timesBelowAMillisecondReadBackAsWritten() throws IOException {
+        String policy = "{'Delay':5,'Monitor':2000000005}";
+        services.create(spec("web", "/UpdateConfig", policy, "/RollbackConfig", policy));
+        assertThat(services.shown("web").findValuesAsText("Delay")).containsExactly("5", "5");
+        assertThat(services.shown("web").findValuesAsText("Monitor")).containsExactly("2000000005", "2000000005");
+    }
+
+    @Test
+    void aPreferenceThatNamesNoAttributeIsIgnoredAsInDocker() throws IOException {
+        String preferences = "[{'Spread':{'SpreadDescriptor':'zone'}},{'Spread':{'SpreadDescriptor':'node.labels.a'}}]";
+        ObjectNode spec = spec("web", "/TaskTemplate/Placement/Preferences", preferences);
+        assertThat(services.post(spec).expect(201).text()).contains("zone", "node.labels.NAME");
+        assertThat(services.definition("web").replicas().spread()).containsExactly("node.labels.a");
+        assertThat(services.shown("web").findValuesAsText("SpreadDescriptor")).containsExactly("zone", "node.labels.a");
+    }
 }

@@ -106,16 +106,21 @@ final class PolicyFields implements Subject {
         }
         // An absent monitor period stands for the default, but is also how a period of zero is shown.
         Duration monitor = json.has("Monitor")
-                ? Draft.duration(json.path("Monitor"))
+                ? millis(json.path("Monitor"))
                 : draft.isChanged(field + "/Monitor") ? UpdatePolicy.DEFAULT.monitor() : current.monitor();
         // Go clients hold the ratio in a float.
         double ratio = json.path("MaxFailureRatio").asDouble();
         return current.parallelism(Draft.count(json.path("Parallelism")))
-                .delay(Draft.duration(json.path("Delay")))
+                .delay(millis(json.path("Delay")))
                 .monitor(monitor)
                 .maxFailureRatio((float) ratio == (float) current.maxFailureRatio() ? current.maxFailureRatio() : ratio)
                 .startFirst(json.path("Order").asText().equals("start-first"))
                 .failureAction(UpdatePolicy.FailureAction.valueOf(
                         json.path("FailureAction").asText().toUpperCase(Locale.ROOT)));
+    }
+
+    /** Rounds as the managers do, because the client's wording applies only to the value that it was recorded for. */
+    private static Duration millis(JsonNode nanos) {
+        return Duration.ofMillis(Math.floorDiv(nanos.asLong(), TimeUnit.MILLISECONDS.toNanos(1)));
     }
 }

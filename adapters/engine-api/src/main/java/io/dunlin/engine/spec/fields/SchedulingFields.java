@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.Json;
 import io.dunlin.swarm.Replicas;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,10 @@ final class SchedulingFields implements Subject {
     private static final double MILLI = 1e3;
     private static final Pattern CONSTRAINT = Pattern.compile(
             "\\s*+((?:node|engine)\\.labels\\.)?([^\\s=!]++)\\s*+([=!]=)(.*+)", Pattern.CASE_INSENSITIVE);
+
+    /** What tasks can be spread over. Docker silently skips any other preference. */
+    private static final Pattern ATTRIBUTE = Pattern.compile(
+            "(node|engine)\\.labels\\..+|node\\.(id|hostname|role|platform\\.(os|arch))", Pattern.CASE_INSENSITIVE);
 
     /** The architectures on which a node can run containers, each by the names of Go and of the kernel. */
     private static final List<List<String>> ARCHITECTURES =
@@ -85,7 +90,14 @@ final class SchedulingFields implements Subject {
             rebuild(draft, draft.replicas(), constraints, draft.replicas().spread());
         }
         draft.ifChanged(PLACEMENT + "/Preferences", preferences -> {
-            List<String> spread = preferences.findValuesAsText("SpreadDescriptor");
+            var spread = new ArrayList<String>();
+            for (String key : preferences.findValuesAsText("SpreadDescriptor")) {
+                if (ATTRIBUTE.matcher(key).matches()) {
+                    spread.add(key);
+                } else {
+                    draft.warn(PLACEMENT + "/Preferences", "ignores \"" + key + "\": expected node.labels.NAME");
+                }
+            }
             rebuild(draft, draft.replicas(), draft.replicas().constraints(), spread);
         });
         draft.ifChanged(

@@ -46,7 +46,7 @@ record Field(
         MAP,
         OBJECT,
         OBJECTS,
-        /** A field of any type that Docker would honor. It is refused if it is set, and never shown. */
+        /** A field of any type that Docker would honor. It is refused if it is set, so only its fallback is shown. */
         UNSUPPORTED
     }
 

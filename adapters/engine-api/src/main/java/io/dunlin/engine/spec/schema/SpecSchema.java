@@ -3,6 +3,7 @@ package io.dunlin.engine.spec.schema;
 import static io.dunlin.engine.spec.schema.Field.choice;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -52,15 +53,15 @@ public final class SpecSchema {
 
     private static final Field PRIVILEGES = object(
             "Privileges",
-            object("CredentialSpec", unsupported("Config"), unsupported("File"), unsupported("Registry"))
+            object("CredentialSpec", emptyString("Config"), emptyString("File"), emptyString("Registry"))
                     .orElse(NullNode.instance),
             object(
                             "SELinuxContext",
-                            unsupported("Disable"),
-                            unsupported("User"),
-                            unsupported("Role"),
-                            unsupported("Type"),
-                            unsupported("Level"))
+                            unsupported("Disable").orElse(BooleanNode.FALSE),
+                            emptyString("User"),
+                            emptyString("Role"),
+                            emptyString("Type"),
+                            emptyString("Level"))
                     .orElse(NullNode.instance),
             object("Seccomp", choice("Mode", "default"), unsupported("Profile")).since(44),
             object("AppArmor", choice("Mode", "default")).since(44),
@@ -215,6 +216,11 @@ public final class SpecSchema {
 
     private static Field unsupported(String name) {
         return Field.of(name, Field.Type.UNSUPPORTED);
+    }
+
+    /** Declares an unsupported string that Docker shows even if it is empty. */
+    private static Field emptyString(String name) {
+        return unsupported(name).orElse(TextNode.valueOf(""));
     }
 
     private static Field string(String name) {
