@@ -508,6 +508,14 @@ public final class OverlayNode implements AutoCloseable {
         return context.addresses().reclaim(node);
     }
 
+    /**
+     * Returns how many address allocations this node has released since its start because their endpoints were gone,
+     * for example after a crash. Always 0 outside a swarm.
+     */
+    public long collectedAllocations() {
+        return context.addresses().collected();
+    }
+
     /** Returns the usage of the subnet and VNI pools, and the list of known networks. */
     public PoolsStatus pools() {
         return context.addresses().status();

@@ -222,7 +222,13 @@ final class NodeMeters {
                         "IP addresses in the subnets that this node allocates from, by state.",
                         List.of("network", "subnet", "state"),
                         (snapshot, series) ->
-                                snapshot.pools().networks().forEach(network -> addresses(network, series))));
+                                snapshot.pools().networks().forEach(network -> addresses(network, series))),
+                Meter.counter(
+                        "dunlin_collected_allocations",
+                        "",
+                        "Address allocations in a swarm that this node has released because they had no owner.",
+                        NONE,
+                        (snapshot, series) -> series.add(snapshot.node().collectedAllocations())));
     }
 
     private static Meter<NodeSnapshot> traffic(

@@ -102,6 +102,11 @@ public interface AddressAuthority {
      */
     int reclaim(String node);
 
+    /** Implements {@link io.dunlin.node.OverlayNode#collectedAllocations}. */
+    default long collected() {
+        return 0;
+    }
+
     PoolsStatus status();
 
     /** Implements {@link io.dunlin.node.OverlayNetwork#createdAt}. */

@@ -114,9 +114,17 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
     @Override
     public synchronized OverlayNetwork join(String network) throws IOException {
         reconciler.hold(network, HOLDER);
-        OverlayNetwork joinedNetwork = find(network);
         taskCounts.merge(network, 1, Integer::sum);
-        return joinedNetwork;
+        try {
+            return find(network);
+        } catch (IOException | RuntimeException e) {
+            try {
+                leave(network); // The caller does not leave a network that it could not join.
+            } catch (RuntimeException suppressed) {
+                e.addSuppressed(suppressed);
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -55,6 +55,11 @@ final class AddressRequestQueue {
         notifyAll();
     }
 
+    /** Returns whether the managers have yet to commit a request for the endpoint. */
+    synchronized boolean isPending(Endpoint endpoint) {
+        return pending.containsKey(endpoint);
+    }
+
     /** Cancels the endpoint's queued request, and waits for its in-flight request, if any, to finish. */
     synchronized void cancel(Endpoint endpoint) throws InterruptedException {
         pending.remove(endpoint);

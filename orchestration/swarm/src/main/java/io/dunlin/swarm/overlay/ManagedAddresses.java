@@ -32,7 +32,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -46,12 +45,6 @@ final class ManagedAddresses implements AddressAuthority {
     /** The maximum time to wait for a committed change to appear in this node's assignments. */
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(10);
 
-    /**
-     * The grace period during which workloads can reattach after a node restart. When it expires, unused addresses are
-     * released.
-     */
-    static final Duration RELEASE_DELAY = Duration.ofHours(1);
-
     private final ClusterMember membership;
     private final boolean isUnderlayIpv4;
     private final BooleanSupplier knowsCluster;
@@ -59,10 +52,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final AddressRequestQueue requests;
     private final HeldAddresses held = new HeldAddresses(this::claim);
     private final Consumer<Assignments> listener = this::onAssignments;
-
-    /** The endpoints that are attached to this node or are expected to attach. */
-    private final Set<AddressRequestQueue.Endpoint> expected = ConcurrentHashMap.newKeySet();
-
+    private final AddressCollector collector;
     private final Thread cleaner;
 
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
@@ -84,14 +74,15 @@ final class ManagedAddresses implements AddressAuthority {
         this.knowsCluster = knowsCluster;
         this.beforeAttach = beforeAttach;
         this.requests = new AddressRequestQueue(membership.node(), membership, host, held::onRejected);
+        this.collector = new AddressCollector(requests);
         membership.addListener(listener);
         this.cleaner = BlockingThreads.builder()
                 .name("dunlin-tidier-" + membership.node())
                 .start(RestartingLoop.of(() -> {
                     try {
                         while (true) {
-                            host.pause().sleep(RELEASE_DELAY);
-                            releaseUnused();
+                            host.pause().sleep(AddressCollector.INTERVAL);
+                            collect();
                         }
                     } catch (InterruptedException e) {
                         // Interrupted by stop().
@@ -100,6 +91,7 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     private void onAssignments(Assignments assignments) {
+        collector.inherit(assignments.view());
         held.reconcile(assignments.view());
     }
 
@@ -107,16 +99,9 @@ final class ManagedAddresses implements AddressAuthority {
         requests.put(endpoint, addresses);
     }
 
-    /**
-     * Releases address allocations that no local endpoint uses. These may be left over from before a restart, or may
-     * have been restored from a backup.
-     */
-    private void releaseUnused() {
-        view().stream()
-                .flatMap(view -> view.endpoints().stream())
-                .map(each -> new AddressRequestQueue.Endpoint(each.network(), each.name()))
-                .filter(endpoint -> !expected.contains(endpoint))
-                .forEach(endpoint -> requests.put(endpoint, List.of()));
+    /** Runs one round of the {@link AddressCollector}. */
+    void collect() {
+        view().ifPresent(collector::collect);
     }
 
     private Optional<NodeView> view() {
@@ -199,10 +184,11 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     @Override
-    public void close(String network) {
+    public synchronized void close(String network) {
         NetworkEntry closed = open.remove(network);
         if (closed != null) {
             held.removeAll(closed.id());
+            collector.onClosed(closed.id());
         }
     }
 
@@ -237,8 +223,31 @@ final class ManagedAddresses implements AddressAuthority {
             return virtualIps(name, wanted);
         }
         AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
-        expected.add(endpoint);
-        List<Address> claimed = wanted.stream().map(IpamAddresses::address).toList();
+        boolean isNew = collector.own(endpoint);
+        try {
+            List<Address> addresses = allocate(
+                    endpoint, wanted.stream().map(IpamAddresses::address).toList());
+            beforeAttach.accept(network);
+            hold(network, endpoint, addresses);
+            return addresses.stream().map(IpamAddresses::ip).toList();
+        } catch (IOException | RuntimeException e) {
+            if (isNew) {
+                collector.abandon(endpoint, e instanceof IOException);
+            }
+            throw e;
+        }
+    }
+
+    /** Records addresses as in use, unless their network has been closed while the managers allocated them. */
+    private synchronized void hold(String network, AddressRequestQueue.Endpoint endpoint, List<Address> addresses) {
+        if (!endpoint(network, endpoint.name()).equals(endpoint)) {
+            throw new IllegalStateException("network \"" + network + "\" has been replaced");
+        }
+        var _ = collector.own(endpoint);
+        held.put(endpoint, addresses);
+    }
+
+    private List<Address> allocate(AddressRequestQueue.Endpoint endpoint, List<Address> claimed) throws IOException {
         held.remove(endpoint);
         try {
             requests.cancel(endpoint);
@@ -251,10 +260,7 @@ final class ManagedAddresses implements AddressAuthority {
         }
         Assignments assignments = membership.await(
                 onAssignments -> isAllocated(onAssignments.view(), endpoint, claimed), ASSIGNMENT_TIMEOUT);
-        List<Address> addresses = allocated(assignments.view(), endpoint);
-        beforeAttach.accept(network);
-        held.put(endpoint, addresses);
-        return addresses.stream().map(IpamAddresses::ip).toList();
+        return allocated(assignments.view(), endpoint);
     }
 
     private void requestAddresses(AddressRequestQueue.Endpoint endpoint, List<Address> claimed) throws IOException {
@@ -312,26 +318,24 @@ final class ManagedAddresses implements AddressAuthority {
                 return;
             }
             AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
-            expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
-            held.put(endpoint, claimed);
+            hold(network, endpoint, claimed);
             claim(endpoint, claimed);
         });
     }
 
     @Override
     public void expect(String network, String name) {
-        expected.add(endpoint(network, name));
+        var _ = collector.own(endpoint(network, name));
     }
 
     @Override
     public void detach(String network, String name) {
         if (open.containsKey(network) && !HolderNames.isVips(name)) {
             AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
-            expected.remove(endpoint);
             held.remove(endpoint);
-            requests.put(endpoint, List.of());
+            collector.release(endpoint);
         }
     }
 
@@ -341,6 +345,11 @@ final class ManagedAddresses implements AddressAuthority {
     public int reclaim(String node) {
         throw new IllegalStateException("the addresses of node \"" + node
                 + "\" are released when it is removed from the swarm: run \"overlay-node node rm\" on a manager");
+    }
+
+    @Override
+    public long collected() {
+        return collector.collected();
     }
 
     @Override

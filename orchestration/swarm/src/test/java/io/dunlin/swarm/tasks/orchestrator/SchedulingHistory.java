@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
  *   <li>The services are created with random modes and update policies.
  *   <li>Updates, most of them bad, alternate with faults, each of which is repaired after a random time.
  *   <li>All faults are repaired. The web service must have a healthy task again, whatever its last update was.
- *   <li>A good version is deployed. The swarm must converge, and then stay as it is.
+ *   <li>A good version is deployed. The swarm must converge, stay as it is, and hold nothing of earlier tasks.
  * </ol>
  */
 final class SchedulingHistory {
@@ -223,6 +223,7 @@ final class SchedulingHistory {
         time.run(10_000);
         invariants.require(
                 plans == swarm.read(ClusterState::taskPlans), SchedulingInvariants.NOT_CONVERGED, "it keeps changing");
+        invariants.checkOwners();
     }
 
     private void await(BooleanSupplier condition) {

@@ -27,6 +27,7 @@ final class SchedulingInvariants {
     static final String RUNS_TWICE = "a stop-first slot runs twice on reachable nodes";
     static final String STARTED_TWICE = "a run-once task was started twice";
     static final String NOT_CONVERGED = "the swarm did not converge";
+    static final String LEAKED = "a host holds resources of tasks that it does not have";
 
     /** How long after a fault the managers may still act on outdated knowledge: a node polls its engine every 5 s. */
     private static final long LAG_MILLIS = 8000;
@@ -211,6 +212,17 @@ final class SchedulingInvariants {
     }
 
     // ------------------------------------------------------------------ convergence
+
+    /** Checks in a converged swarm that whatever a host holds belongs to one of its tasks. */
+    void checkOwners() {
+        for (SimulatedHost host : swarm.hosts) {
+            Set<String> holders = host.holders();
+            swarm.read(ClusterState::tasks).stream()
+                    .filter(task -> task.node().equals(host.member.node()))
+                    .forEach(task -> holders.remove(task.id()));
+            require(holders.isEmpty(), LEAKED, host.name + " " + holders);
+        }
+    }
 
     /** Returns what is still missing from the desired state; empty if nothing is. */
     String divergence() {

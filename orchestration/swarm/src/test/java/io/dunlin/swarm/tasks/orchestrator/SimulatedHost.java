@@ -74,6 +74,20 @@ final class SimulatedHost {
         });
     }
 
+    /** Returns the IDs of the tasks for which this host holds a process, a network or a thread. */
+    Set<String> holders() {
+        var holders = new HashSet<String>();
+        processes.forEach(process -> holders.add(process.task));
+        Incarnation running = node;
+        if (running != null) {
+            holders.addAll(running.joined);
+            running.threads.stream()
+                    .filter(thread -> running.isSupervisor(thread) && time.hasThread(thread::equals))
+                    .forEach(thread -> holders.add(thread.getName().substring("dunlin-task-".length())));
+        }
+        return holders;
+    }
+
     // ------------------------------------------------------------------ faults
 
     private boolean isConnected() {
@@ -171,6 +185,10 @@ final class SimulatedHost {
     private final class Incarnation implements TaskRunner {
         final List<Consumer<Assignments>> listeners = new ArrayList<>();
         final Set<Thread> threads = new HashSet<>();
+
+        /** The IDs of the tasks that keep this node in their network. */
+        final Set<String> joined = new HashSet<>();
+
         final TaskAgent agent;
 
         Incarnation() {
@@ -178,7 +196,8 @@ final class SimulatedHost {
                     ClusterMember.class.getClassLoader(),
                     new Class<?>[] {ClusterMember.class},
                     (_, method, arguments) -> call(method, arguments));
-            var environment = new AgentEnvironment(time.host, this::newThread, name, _ -> new NoNetwork(), _ -> {});
+            var environment = new AgentEnvironment(
+                    time.host, this::newThread, name, task -> new NoNetwork(task.id(), joined), _ -> {});
             agent = new TaskAgent(connection, List.of(this), new Resources(1000, 1 << 30), environment);
         }
 
@@ -287,7 +306,7 @@ final class SimulatedHost {
         }
     }
 
-    private static final class NoNetwork implements TaskAttachments {
+    private record NoNetwork(String id, Set<String> joined) implements TaskAttachments {
         @Override
         public List<IpAddress> addresses() {
             return List.of();
@@ -300,6 +319,7 @@ final class SimulatedHost {
 
         @Override
         public List<OverlayNetwork> join() {
+            joined.add(id);
             return List.of();
         }
 
@@ -320,6 +340,8 @@ final class SimulatedHost {
         public void drain(Duration timeout) {}
 
         @Override
-        public void leave() {}
+        public void leave() {
+            joined.remove(id);
+        }
     }
 }
