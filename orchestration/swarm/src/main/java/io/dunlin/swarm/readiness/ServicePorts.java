@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  * They belong to the service rather than to a task's specification, so a change applies to running tasks.
  *
  * @param check the service's TCP or UDP health check
+ * @param hasHostPort whether a port is published in host mode, so that only a node's own tasks can serve it there
  */
-public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCheck> check) {
-    public static final ServicePorts NONE = new ServicePorts(Set.of(), Set.of(), Optional.empty());
+public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCheck> check, boolean hasHostPort) {
+    public static final ServicePorts NONE = new ServicePorts(Set.of(), Set.of(), Optional.empty(), false);
 
     /**
      * The ports of a task at one moment.
@@ -47,7 +48,8 @@ public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCh
         return new ServicePorts(
                 targets(service, spec, IpProtocol.TCP),
                 targets(service, spec, IpProtocol.UDP),
-                Optional.ofNullable(spec.health()));
+                Optional.ofNullable(spec.health()),
+                service.ports().stream().anyMatch(port -> port.isHostMode()));
     }
 
     private static Set<Integer> targets(ServiceEntry service, ServiceSpec spec, int protocol) {

@@ -36,6 +36,13 @@ public interface TaskAttachments {
     /** Returns whether another task of the service accepts connections on one of the given TCP ports. */
     boolean isServedByOthers(List<Integer> ports);
 
+    /**
+     * Returns whether another task of the service accepts new connections.
+     *
+     * @param isLocal whether that task must be on this node
+     */
+    boolean hasSubstitute(boolean isLocal);
+
     /** Stops all traffic to the task, and removes it from the service's DNS records. */
     void withdraw();
 

@@ -5,8 +5,8 @@ import io.dunlin.lb.Readiness;
 import io.dunlin.node.Caller;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.HealthCheck;
-import io.dunlin.node.NetworkServices;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.Assignment;
@@ -182,15 +182,27 @@ final class OverlayAttachments implements TaskAttachments {
     @Override
     public boolean isServedByOthers(List<Integer> ports) {
         Backend own = backends.get(names.getFirst());
-        if (own == null) {
-            return false;
-        }
-        NetworkServices services = own.network().services();
-        return services.status(service).stream()
+        return own != null
+                && healthyOthers(own)
+                        .map(own.network().services().readiness(service))
+                        .anyMatch(readiness -> ports.stream().anyMatch(port -> !readiness.isClosed(port)));
+    }
+
+    @Override
+    public boolean hasSubstitute(boolean isLocal) {
+        Backend own = backends.get(names.getFirst());
+        return own != null && healthyOthers(own).anyMatch(other -> !isLocal || isLocal(own.network(), other));
+    }
+
+    private static boolean isLocal(OverlayNetwork network, BackendStatus backend) {
+        return network.endpoints().stream()
+                .anyMatch(endpoint -> endpoint.spec().addresses().equals(backend.addresses()));
+    }
+
+    private Stream<BackendStatus> healthyOthers(Backend own) {
+        return own.network().services().status(service).stream()
                 .flatMap(status -> status.backends().stream())
-                .filter(each -> each.state() == State.HEALTHY && !each.name().equalsIgnoreCase(own.name()))
-                .map(services.readiness(service))
-                .anyMatch(readiness -> ports.stream().anyMatch(port -> !readiness.isClosed(port)));
+                .filter(each -> each.state() == State.HEALTHY && !each.name().equalsIgnoreCase(own.name()));
     }
 
     @Override

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *   <li>Once it listens on one of its service's ports and passes its health checks, give it traffic and report it as
  *       running.
  *   <li>Keep following its ports, its health and its networks, until it exits, is unhealthy, or is asked to stop.
- *   <li>If it was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close.
+ *   <li>If it was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close. The
+ *       wait is short if no other task can serve in the meantime.
  * </ol>
  *
  * <p>Confined to the supervisor's thread.
@@ -60,6 +61,12 @@ final class TaskRun {
      * fall back from a client's address to its own.
      */
     private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
+
+    /**
+     * The longest wait for the connections of a task whose clients have nowhere else to go. One idle pooled connection
+     * would otherwise cause an outage of the whole grace period. Docker waits as long for every task.
+     */
+    private static final Duration LAST_TASK_DRAIN = Duration.ofSeconds(2);
 
     /** The maximum drain timeout that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
@@ -259,7 +266,7 @@ final class TaskRun {
 
     /**
      * Drains the task. First waits until all nodes have stopped sending it new connections, and then until its open
-     * connections have closed.
+     * connections have closed or the wait would prolong an outage.
      */
     private void drain() throws InterruptedException {
         Duration grace = context.spec().stopGrace();
@@ -273,7 +280,14 @@ final class TaskRun {
         long now = host.nanoClock().getAsLong();
         long end = now + grace.toNanos();
         long quietAt = now + PROPAGATION_DELAY.toNanos();
+        long substituteDueAt = now + LAST_TASK_DRAIN.toNanos();
         while (now - end < 0 && !ended.isDone()) {
+            if (now - substituteDueAt >= 0) {
+                if (!context.attachments().hasSubstitute(context.ports().get().hasHostPort())) {
+                    return;
+                }
+                substituteDueAt = now + SLOW_POLL_INTERVAL.toNanos();
+            }
             if (!task.isIdle()) {
                 quietAt = now + QUIET_PERIOD.toNanos();
             } else if (now - quietAt >= 0) {

@@ -67,6 +67,9 @@ final class ScriptedNode implements AutoCloseable {
     volatile boolean canAdopt = true;
     volatile Runnable onEnd = () -> {};
     volatile Readiness readiness = Readiness.UNHEALTHY;
+    volatile boolean hasConnections;
+
+    /** Whether the service has healthy tasks on other nodes. */
     volatile boolean isServedByOthers;
 
     private TaskAgent agent;
@@ -93,6 +96,11 @@ final class ScriptedNode implements AutoCloseable {
         @Override
         public boolean listens(Set<Integer> ports) {
             return tcpPorts.containsAll(ports);
+        }
+
+        @Override
+        public boolean isIdle() {
+            return !hasConnections;
         }
 
         @Override
@@ -180,6 +188,11 @@ final class ScriptedNode implements AutoCloseable {
         @Override
         public boolean isServedByOthers(List<Integer> ports) {
             return isServedByOthers;
+        }
+
+        @Override
+        public boolean hasSubstitute(boolean isLocal) {
+            return isServedByOthers && !isLocal;
         }
 
         @Override

@@ -169,6 +169,11 @@ class TaskAgentTest {
         var _ = orchestrator.runRound();
     }
 
+    private void addBackend(String name) throws IOException {
+        var _ = network.attach(EndpointSpec.named(name).inMemory());
+        network.services().assign(name, List.of(SteppedSwarm.SERVICE));
+    }
+
     private void removeService() {
         swarm.commit(swarm.leader, new Command.RemoveService(SteppedSwarm.SERVICE));
     }
@@ -312,7 +317,8 @@ class TaskAgentTest {
     }
 
     @Test
-    void aTaskWithOpenConnectionsIsStoppedOnlyAfterItsGracePeriod() {
+    void aTaskWithOpenConnectionsIsStoppedOnlyAfterItsGracePeriod() throws IOException {
+        addBackend("other");
         hasConnections = true;
         schedule(PROGRAM.stop(null, Duration.ofSeconds(10)));
         advanceUntilRunning();
@@ -329,7 +335,38 @@ class TaskAgentTest {
     }
 
     @Test
-    void aBusyTaskIsNotStoppedWhileAConnectionMayStillBeOnItsWay() {
+    void anOpenConnectionDelaysTheStopOfTheOnlyTaskByTwoSeconds() {
+        hasConnections = true;
+        schedule(PROGRAM.stop(null, Duration.ofMinutes(1)));
+        advanceUntilRunning();
+
+        removeService();
+        var _ = time.sleepOf(task().id());
+        time.advance(Duration.ofMillis(1900));
+        assertThat(runs.getFirst().isStopped).isFalse();
+        time.advance(Duration.ofMillis(200));
+        assertThat(runs.getFirst().isStopped).isTrue();
+    }
+
+    @Test
+    void theDrainEndsWhenTheLastOtherTaskStopsServing() throws IOException {
+        addBackend("other");
+        hasConnections = true;
+        schedule(PROGRAM.stop(null, Duration.ofMinutes(1)));
+        advanceUntilRunning();
+
+        removeService();
+        var _ = time.sleepOf(task().id());
+        time.advance(Duration.ofSeconds(5));
+        assertThat(runs.getFirst().isStopped).isFalse();
+        network.services().drain("other", Duration.ofMinutes(1));
+        time.advance(Duration.ofMillis(300));
+        assertThat(runs.getFirst().isStopped).isTrue();
+    }
+
+    @Test
+    void aBusyTaskIsNotStoppedWhileAConnectionMayStillBeOnItsWay() throws IOException {
+        addBackend("other");
         hasConnections = true;
         schedule(PROGRAM.stop(null, Duration.ofSeconds(10)));
         advanceUntilRunning();

@@ -5,6 +5,9 @@ import static io.dunlin.swarm.tasks.agent.ScriptedNode.service;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.PublishedPort;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.HealthCheck;
@@ -242,5 +245,22 @@ class TaskReadinessTest {
         node.udpPorts = Set.of(53);
         node.advance(1);
         assertThat(node.readiness).isEqualTo(Readiness.except(Set.of(53)));
+    }
+
+    @Test
+    void tasksOnOtherNodesDoNotProlongTheDrainOfAHostPort() {
+        node.isServedByOthers = true;
+        node.hasConnections = true;
+        node.tcpPorts = Set.of(80);
+        node.assign(PROGRAM.stop(null, Duration.ofMinutes(1)));
+        ServiceEntry service = node.swarm.service();
+        var port = new PublishedPort(PublishedPort.Protocol.TCP, 8080, 80, true);
+        node.swarm.commit(
+                node.swarm.leader, new Command.UpdateService(service.id(), List.of(port), service.settings()));
+        node.advance(2);
+
+        node.unassign();
+        node.advance(3);
+        assertThat(node.runs.getFirst().isEnded).isTrue();
     }
 }

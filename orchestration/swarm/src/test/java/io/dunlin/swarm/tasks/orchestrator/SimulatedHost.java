@@ -318,6 +318,11 @@ final class SimulatedHost {
         }
 
         @Override
+        public boolean hasSubstitute(boolean isLocal) {
+            return true;
+        }
+
+        @Override
         public List<OverlayNetwork> join() {
             joined.add(id);
             return List.of();
