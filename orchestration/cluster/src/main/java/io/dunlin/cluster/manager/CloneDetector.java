@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.state.ClusterState;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -37,7 +38,10 @@ final class CloneDetector {
      * @param incarnation a random number that identifies the polling process
      * @return whether the caller is a clone of an earlier process that is still running
      */
-    boolean isClone(String node, long incarnation) {
+    boolean isClone(ClusterState state, String node, long incarnation) {
+        if (!byNode.containsKey(node)) { // Temporary nodes come and go, each with a new ID.
+            byNode.keySet().removeIf(known -> state.node(known).isEmpty());
+        }
         Pair pair = byNode.computeIfAbsent(node, _ -> new Pair(incarnation, incarnation));
         if (incarnation != pair.first && incarnation != pair.second) {
             byNode.put(node, new Pair(pair.last, incarnation));

@@ -98,6 +98,22 @@ public interface ClusterMember {
     boolean isRemoved();
 
     /**
+     * Returns whether the managers have found that another process had this node's identity first. This lasts until the
+     * process exits, and {@link #change} then rejects every command.
+     */
+    default boolean isClone() {
+        return false;
+    }
+
+    /**
+     * Returns whether this process is a clone, or has restarted with tasks too recently for the managers to tell. Until
+     * then, it must neither start these tasks nor report on them.
+     */
+    default boolean mayBeClone() {
+        return false;
+    }
+
+    /**
      * Returns an error message if this node cannot reach the managers or cannot run its local manager. Returns an empty
      * string if the node is healthy.
      */

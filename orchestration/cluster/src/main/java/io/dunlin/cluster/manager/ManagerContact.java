@@ -17,15 +17,27 @@ final class ManagerContact {
      */
     private static final String UNKNOWN = " is no part of this swarm";
 
+    /** Part of the error message for a clone. Released managers send this string, so it must not change. */
+    static final String CLONE = " is running twice, and this process is the clone";
+
+    /** How long the managers need to expose a clone: its polls must alternate with the original's a few times. */
+    static final Duration PROBATION = Duration.ofSeconds(2);
+
     private final Host host;
     private boolean isEstablished;
     private long graceEnd;
     private volatile String problem = "";
     private volatile boolean isRemoved;
+    private volatile boolean isClone;
+    private boolean awaitsFirstResponse;
+    private volatile long probationEnd;
 
-    ManagerContact(Host host) {
+    /** @param isOnProbation whether the process starts from files that may be a copy; see {@link #mayBeClone} */
+    ManagerContact(Host host, boolean isOnProbation) {
         this.host = host;
         this.graceEnd = host.deadline(GRACE);
+        this.awaitsFirstResponse = isOnProbation;
+        this.probationEnd = host.deadline(isOnProbation ? GRACE : Duration.ZERO);
     }
 
     /** Returns whether the last attempt to contact a manager succeeded. */
@@ -36,11 +48,20 @@ final class ManagerContact {
     void established() {
         isEstablished = true;
         problem = "";
+        endProbationIn(PROBATION);
+    }
+
+    private void endProbationIn(Duration time) {
+        if (awaitsFirstResponse) {
+            awaitsFirstResponse = false;
+            probationEnd = host.deadline(time);
+        }
     }
 
     void onRejected(RejectedException rejection) {
         isEstablished = false;
         isRemoved |= rejection.isRemoval();
+        isClone |= String.valueOf(rejection.getMessage()).contains(CLONE);
         problem = explain(rejection);
     }
 
@@ -57,6 +78,7 @@ final class ManagerContact {
     }
 
     void failed(Throwable failure) {
+        endProbationIn(Duration.ZERO); // A node must be able to run its tasks while no manager is reachable.
         if (isEstablished) {
             isEstablished = false;
             graceEnd = host.deadline(GRACE);
@@ -69,6 +91,16 @@ final class ManagerContact {
     /** Returns whether the swarm has removed this node, which is permanent. */
     boolean isRemoved() {
         return isRemoved;
+    }
+
+    /** Implements {@link ClusterMember#isClone}. */
+    boolean isClone() {
+        return isClone;
+    }
+
+    /** Implements {@link ClusterMember#mayBeClone}. */
+    boolean mayBeClone() {
+        return isClone || host.nanoClock().getAsLong() - probationEnd < 0;
     }
 
     /** Returns why the node has no contact with its managers, or an empty string if it is in contact. */

@@ -290,6 +290,16 @@ public final class Membership implements ClusterMember, Closeable {
         return worker.isRemoved();
     }
 
+    @Override
+    public boolean isClone() {
+        return worker.contact().isClone();
+    }
+
+    @Override
+    public boolean mayBeClone() {
+        return worker.contact().mayBeClone();
+    }
+
     // ------------------------------------------------------------------ role changes
 
     private void run() {

@@ -211,10 +211,9 @@ final class RpcHandler implements RpcServer.Handler {
             // The managers were restored from a backup taken before this node joined.
             throw new RejectedException("node " + node + " is no part of this swarm");
         }
-        if (components.store.read(_ -> components.clones.isClone(node, poll.incarnation()))) {
-            throw new RejectedException("node " + node
-                    + " is running twice, and this process is the clone: it uses a copy of the node's state. Stop it,"
-                    + " remove its state directory, and join again");
+        if (components.store.read(state -> components.clones.isClone(state, node, poll.incarnation()))) {
+            throw new RejectedException("node " + node + ManagerContact.CLONE
+                    + ": it uses a copy of the node's state. Stop it, remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");

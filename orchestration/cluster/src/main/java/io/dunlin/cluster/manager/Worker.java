@@ -88,7 +88,8 @@ public final class Worker implements Closeable {
         this.files = files;
         this.stored = new StoredAssignments(files);
         this.credentials = credentials;
-        this.contact = new ManagerContact(setup.host());
+        this.contact = new ManagerContact(
+                setup.host(), assignments.filter(Worker::isWorkerWithTasks).isPresent());
         this.incarnation = setup.host().random().nextLong();
         this.assignments = assignments;
         this.session = new Session(
@@ -100,6 +101,12 @@ public final class Worker implements Closeable {
                 setup.host(),
                 setup.commitTimeout());
         this.poller = ClusterThreads.builder().name("dunlin-follower").unstarted(RestartingLoop.of(this::pollLoop));
+    }
+
+    /** A manager polls only itself, so nothing would expose its clone. */
+    private static boolean isWorkerWithTasks(Assignments stored) {
+        return stored.view().raftId() == 0
+                && !stored.view().tasks().orElse(List.of()).isEmpty();
     }
 
     /** Starts the worker of a node that has just joined. */
@@ -195,6 +202,10 @@ public final class Worker implements Closeable {
         session.resetConnections();
     }
 
+    ManagerContact contact() {
+        return contact;
+    }
+
     KnownAddresses addresses() {
         return addresses;
     }
@@ -250,6 +261,9 @@ public final class Worker implements Closeable {
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     public Outcome change(Command command) throws IOException {
+        if (contact.isClone()) {
+            throw new RejectedException(contact.problem()); // The managers would apply it to the original.
+        }
         boolean isExtended = view().filter(NodeView::isExtended).isPresent();
         return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));
     }
@@ -310,7 +324,8 @@ public final class Worker implements Closeable {
     // ------------------------------------------------------------------ polling the managers
 
     private void pollLoop() {
-        while (!Thread.currentThread().isInterrupted()) {
+        // If a clone kept polling, the managers would take the original for the clone after its next restart.
+        while (!Thread.currentThread().isInterrupted() && !contact.isClone()) {
             try {
                 boolean isCertified = renewIfDue();
                 poll(isCertified && contact.isEstablished());

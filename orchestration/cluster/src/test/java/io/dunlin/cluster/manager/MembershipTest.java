@@ -209,6 +209,14 @@ class MembershipTest {
         Membership second = resume("copy", 3);
         await(() -> second.problem().contains("is running twice"));
         await(() -> worker.problem().isEmpty());
+        assertThat(second.isClone()).isTrue();
+        assertThat(worker.mayBeClone()).isFalse();
+
+        assertThatThrownBy(() -> second.leave(false)).hasMessageContaining("is running twice");
+        second.leave(true);
+        boolean isMember =
+                first.requireManager().read(state -> state.node(worker.node()).isPresent());
+        assertThat(isMember).isTrue();
     }
 
     @Test

@@ -80,11 +80,16 @@ public final class TaskReports implements AutoCloseable {
         return !hasFailed && member.reachesManagers();
     }
 
+    /** Returns whether this node's tasks may belong to another process. No report is sent in that case. */
+    public boolean mayBeClone() {
+        return member.mayBeClone();
+    }
+
     private void run() {
         try {
             while (true) {
-                while (!isBusy()) {
-                    queued.sleep(INDEFINITELY);
+                while (!isBusy() || mayBeClone()) {
+                    queued.sleep(isBusy() ? RETRY_INTERVAL : INDEFINITELY);
                 }
                 Command command = next();
                 boolean isAccepted = isAccepted(command);

@@ -156,8 +156,8 @@ public final class TaskAgent implements AutoCloseable {
             cleaner.requestSweep(runners.poll());
             NodeDescription description = HostDescription.of(
                     environment.hostname().isEmpty() ? view.name() : environment.hostname(), runners.labels());
-            if (member.isRemoved()) {
-                tasks.reconcile(view, List.of(), List.of(), description); // They have been rescheduled elsewhere.
+            if (member.isRemoved() || member.isClone()) {
+                tasks.reconcile(view, List.of(), List.of(), description); // They run on another host.
             } else {
                 tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
                 offer(new NodeCapacity(runners.offeredKinds(tasks.kinds()), resources, description), view.isExtended());

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Runs one task on this node until it is complete or is asked to stop, on its own thread:
  * <ol>
- *   <li>Adopt the task if it may exist already. Otherwise, start it.
+ *   <li>Adopt the task if it may exist already. Otherwise, start it, unless this node may be a clone.
  *   <li>Follow it with a {@link TaskRun}, and clean up after it with its {@link TaskTeardown}.
  *   <li>If the {@link RestartPolicy} allows it, wait and return to step 1. Otherwise, report the task as complete.
  * </ol>
@@ -38,6 +38,7 @@ public final class TaskSupervisor {
     private static final PrintableLog LOG = PrintableLog.of(TaskSupervisor.class);
     private static final Duration POSTPONE_STEP = Duration.ofSeconds(1);
     private static final int MAX_POSTPONE_STEPS = 5;
+    private static final Duration CLONE_POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration INDEFINITELY = Duration.ofDays(1);
 
     /** How long after the node's start a failure to adopt a task is blamed on the node rather than on the task. */
@@ -270,6 +271,12 @@ public final class TaskSupervisor {
         try {
             task = execution.adopt();
             isAdopted = task.isPresent() && !hasStarted;
+            while (task.isEmpty() && reports.mayBeClone()) {
+                if (isStopRequested()) {
+                    return new RunResult.Stopped();
+                }
+                wakeup.sleep(CLONE_POLL_INTERVAL);
+            }
             if (task.isEmpty() && policy.runsOnce() && assignment.origin() == Assignment.Origin.STARTED) {
                 isLost = true;
                 return new RunResult.Failed("lost when its node restarted");

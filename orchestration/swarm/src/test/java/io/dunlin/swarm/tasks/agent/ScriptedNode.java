@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks.agent;
 
 import static io.dunlin.testkit.Await.await;
 
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -28,6 +29,9 @@ import io.dunlin.swarm.tasks.SteppedSwarm;
 import io.dunlin.swarm.tasks.TaskAttachments;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker with a real agent and one task, on virtual time and without a scheduler. A test scripts the task's behavior
@@ -68,6 +73,8 @@ final class ScriptedNode implements AutoCloseable {
     volatile Runnable onEnd = () -> {};
     volatile Readiness readiness = Readiness.UNHEALTHY;
     volatile boolean hasConnections;
+    volatile boolean isOnProbation;
+    volatile boolean isClone;
 
     /** Whether the service has healthy tasks on other nodes. */
     volatile boolean isServedByOthers;
@@ -236,9 +243,25 @@ final class ScriptedNode implements AutoCloseable {
         }
     }
 
+    private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
+        try {
+            return switch (method.getName()) {
+                case "isClone" -> isClone;
+                case "mayBeClone" -> isClone || isOnProbation;
+                default -> method.invoke(member, arguments);
+            };
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
     private TaskAgent newAgent() {
+        var scripted = (ClusterMember) Proxy.newProxyInstance(
+                ClusterMember.class.getClassLoader(),
+                new Class<?>[] {ClusterMember.class},
+                (_, method, arguments) -> call(method, arguments));
         return new TaskAgent(
-                member,
+                scripted,
                 List.of(new Runner()),
                 new Resources(1000, 1 << 30),
                 new AgentEnvironment(time.host(), time, "host-b", _ -> new Attachments(), _ -> {}));

@@ -284,4 +284,42 @@ class TaskRestartsTest {
 
         assertThat(node.runs).singleElement().matches(run -> run.isEnded && !run.isSwept);
     }
+
+    private void restartFromDisk() {
+        node.crash();
+        node.loseTask();
+        node.isOnProbation = true;
+        node.restart();
+        node.advance(2);
+    }
+
+    @Test
+    void aRestartedNodeStartsItsTasksOnceItIsKnownNotToBeAClone() {
+        node.assign(PROGRAM);
+        restartFromDisk();
+        assertThat(node.runs).hasSize(1);
+        node.isOnProbation = false;
+        node.advance(1);
+        assertThat(node.runs).hasSize(2);
+        assertThat(node.status()).isEqualTo("RUNNING NONE");
+    }
+
+    @Test
+    void aCloneNeitherStartsATaskNorReportsItAsLost() {
+        node.assign(ONCE);
+        restartFromDisk();
+        node.isClone = true;
+        node.advance(60);
+        assertThat(node.runs).hasSize(1);
+        assertThat(node.status()).isEqualTo("RUNNING NONE");
+    }
+
+    @Test
+    void aCloneThatIsExposedLateStopsItsTasksWithoutTellingTheManagers() {
+        node.assign(PROGRAM);
+        node.isClone = true;
+        node.advance(6);
+        assertThat(node.runs.getFirst().isEnded).isTrue();
+        assertThat(node.status()).isEqualTo("RUNNING NONE");
+    }
 }
