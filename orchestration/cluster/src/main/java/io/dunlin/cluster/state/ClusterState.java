@@ -47,6 +47,12 @@ public final class ClusterState {
      */
     public static final int VERIFIED_LEVEL = 8;
 
+    /**
+     * The lowest state format level at which several services with tasks may publish the same port in host mode. A
+     * swarm is raised to it only when two services first do so.
+     */
+    public static final int SHARED_PORTS_LEVEL = 8;
+
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
 

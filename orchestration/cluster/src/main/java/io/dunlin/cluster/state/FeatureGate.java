@@ -41,7 +41,8 @@ public final class FeatureGate {
         return requireAll(nodes, ClusterState.EXTENDED_LEVEL, feature);
     }
 
-    private static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, int level, String feature) {
+    /** Returns the rejection of a feature if one of the nodes is below the format level that it needs. */
+    public static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, int level, String feature) {
         String older = nodes.stream()
                 .filter(node -> node.level() < level)
                 .map(NodeEntry::describe)
@@ -56,10 +57,23 @@ public final class FeatureGate {
     static Optional<Outcome> refusal(StateData data, NodeEntry node) {
         return extendedFeature(data, node.level())
                 .or(() -> verifiedFeature(data, node.level()))
+                .or(() -> sharedHostPort(data, node.level()))
                 .map(feature -> Outcome.rejected(
                         Reason.TOO_NEW,
                         "node " + node.describe() + " runs a version that does not support " + feature
                                 + ": upgrade it first"));
+    }
+
+    /** An older node would open the port for one of the services, wherever their tasks are. */
+    private static Optional<String> sharedHostPort(StateData data, int level) {
+        if (level >= ClusterState.SHARED_PORTS_LEVEL) {
+            return Optional.empty();
+        }
+        Collection<ServiceEntry> all = data.services.all();
+        return all.stream()
+                .filter(service -> all.stream().anyMatch(service::sharesHostPortWith))
+                .map(service -> "the shared host-mode port of service " + service.name())
+                .findFirst();
     }
 
     private static Optional<String> verifiedFeature(StateData data, int level) {

@@ -41,8 +41,10 @@ final class PublishedPorts {
     /**
      * Returns a rejection if the service's requested ports are invalid or already in use, or empty if they can be
      * published.
+     *
+     * @param mayShare whether services may share a host-mode port if the scheduler can keep their tasks apart
      */
-    Optional<Outcome> conflict() {
+    Optional<Outcome> conflict(boolean mayShare) {
         if (requested.ports().size() > MAX_PORTS) {
             return rejected(
                     Reason.INVALID, "publishes " + requested.ports().size() + " ports: the maximum is " + MAX_PORTS);
@@ -59,7 +61,7 @@ final class PublishedPorts {
                 return rejected(Reason.INVALID, "port " + port.published() + " is published twice");
             }
             ServiceEntry other = others.get(Port.of(port));
-            if (other != null) {
+            if (other != null && !(mayShare && requested.hasTasks() && other.hasTasks() && other.hasHostPort(port))) {
                 return Optional.of(Outcome.rejected(
                         Reason.EXISTS,
                         "port '" + port.published() + "' is already in use by service '" + other.name() + "' ("

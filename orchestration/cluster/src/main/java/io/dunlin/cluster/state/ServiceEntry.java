@@ -203,6 +203,20 @@ public record ServiceEntry(
         return settings.containsKey(RUN);
     }
 
+    /** Returns whether this is another service, and both publish the same fixed port in host mode. */
+    public boolean sharesHostPortWith(ServiceEntry other) {
+        return !id.equals(other.id) && ports.stream().anyMatch(other::hasHostPort);
+    }
+
+    /** Returns whether a port has a fixed number in host mode, and this service publishes that number in host mode. */
+    public boolean hasHostPort(PublishedPort port) {
+        return port.isHostMode()
+                && port.published() != 0
+                && ports.stream()
+                        .filter(PublishedPort::isHostMode)
+                        .anyMatch(own -> own.protocol() == port.protocol() && own.published() == port.published());
+    }
+
     public boolean hasRules() {
         return settings.containsKey(ALLOW_FROM);
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 
 /**
  * The service table of the cluster state, including each service's virtual IPs and published ports. Not thread-safe.
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 final class Services {
     private final Networks networks;
     private final ServiceNetworks attacher;
+    private final IntSupplier level;
     private final SortedMap<String, ServiceEntry> byId = new TreeMap<>();
 
     /**
@@ -44,7 +46,9 @@ final class Services {
     /** @param forNodes the service {@linkplain ServiceEntry#withoutTasks without its task settings} */
     record Derived(ServiceEntry source, ServiceEntry forNodes, ServiceSize size) {}
 
-    Services(IpamState pools, Networks networks) {
+    /** @param level supplies the state's current format level */
+    Services(IpamState pools, Networks networks, IntSupplier level) {
+        this.level = level;
         this.networks = networks;
         this.attacher = new ServiceNetworks(pools, networks);
     }
@@ -103,7 +107,7 @@ final class Services {
         var published = new PublishedPorts(requested, byId.values());
         Attachment own = wanted.getFirst();
         Optional<Outcome> rejection = attacher.nameConflict(requested, wanted, byId.values())
-                .or(published::conflict)
+                .or(() -> published.conflict(level.getAsInt() >= ClusterState.SHARED_PORTS_LEVEL))
                 .or(() -> networks.find(own.network()).flatMap(each -> Networks.checkInSubnets(each, own.vips())));
         if (rejection.isPresent()) {
             return rejection.get();
@@ -269,8 +273,8 @@ final class Services {
         out.list(byId.values(), (each, service) -> service.write(each));
     }
 
-    static Services read(ByteReader in, IpamState pools, Networks networks) {
-        var services = new Services(pools, networks);
+    static Services read(ByteReader in, IpamState pools, Networks networks, IntSupplier level) {
+        var services = new Services(pools, networks, level);
         in.list(ServiceEntry::read).forEach(service -> services.byId.put(service.id(), service));
         return services;
     }

@@ -41,7 +41,7 @@ final class StateData {
     StateData(IpamState pools) {
         this.pools = pools;
         this.networks = new Networks(pools);
-        this.services = new Services(pools, networks);
+        this.services = new Services(pools, networks, () -> level);
     }
 
     boolean runsTasks() {
@@ -134,7 +134,7 @@ final class StateData {
         OutcomeCache outcomes = OutcomeCache.read(in);
         var state = new StateData(pools(in.byteArray()));
         state.networks = Networks.read(in, state.pools);
-        state.services = Services.read(in, state.pools, state.networks);
+        state.services = Services.read(in, state.pools, state.networks, () -> state.level);
         state.tasks = level >= ClusterState.TASKS_LEVEL ? Tasks.read(in) : new Tasks();
         state.secrets = level >= ClusterState.SECRETS_LEVEL ? Secrets.read(in) : new Secrets();
         if (level >= ClusterState.EXTENDED_LEVEL) {

@@ -281,7 +281,7 @@ final class Transitions {
             }
         }
         data.networks = new Networks(data.pools);
-        data.services = new Services(data.pools, data.networks);
+        data.services = new Services(data.pools, data.networks, () -> data.level);
         data.swarm = found.swarm();
         data.dataPathPort = found.dataPathPort();
         data.nodes.insert(found.manager().manager(0));

@@ -28,11 +28,13 @@ final class Commits {
     static Outcome propose(ClusterStore manager, Command command) throws IOException {
         validate(manager, command);
         // The state machine checks this too, but by then the level would have been raised for nothing.
-        Optional<Outcome> unsupported = manager.read(state -> FeatureGate.refusal(state.nodes(), command));
+        Optional<Outcome> unsupported = manager.read(
+                state -> FeatureGate.refusal(state.nodes(), command).or(() -> SharedHostPorts.refusal(state, command)));
         if (unsupported.isPresent()) {
             return unsupported.get();
         }
-        requireAccepted(manager.raiseLevel(command.minLevel()));
+        int portsLevel = manager.read(state -> SharedHostPorts.minLevel(state, command));
+        requireAccepted(manager.raiseLevel(Math.max(command.minLevel(), portsLevel)));
         return manager.change(command);
     }
 

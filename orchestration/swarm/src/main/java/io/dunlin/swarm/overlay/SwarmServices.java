@@ -6,6 +6,7 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.vxlan.threads.BlockingThreads;
@@ -22,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,14 +106,15 @@ public final class SwarmServices implements AutoCloseable {
     }
 
     /**
-     * Returns whether a view differs only by tasks, or by further endpoints in networks that had some. After any other
-     * change of its endpoints, the node may have joined a network that lacks its services.
+     * Returns whether a view differs only by tasks that move no port, or by further endpoints in networks that had
+     * some. After any other change of its endpoints, the node may have joined a network that lacks its services.
      */
     private static boolean hasSameEffect(NodeView before, NodeView after) {
         return after.services().equals(before.services())
                 && after.networks().equals(before.networks())
                 && new HashSet<>(after.endpoints()).containsAll(before.endpoints())
-                && attachedNetworks(after).equals(attachedNetworks(before));
+                && attachedNetworks(after).equals(attachedNetworks(before))
+                && YieldedPorts.of(after).equals(YieldedPorts.of(before));
     }
 
     private static Set<String> attachedNetworks(NodeView view) {
@@ -133,6 +136,7 @@ public final class SwarmServices implements AutoCloseable {
     /** @param skipped receives the reason for each service that cannot be read */
     private Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
         specs.trim(view);
+        YieldedPorts yielded = YieldedPorts.of(view);
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         Map<String, List<OfferedService>> byId = new HashMap<>();
         for (NetworkEntry network : view.networks()) {
@@ -144,7 +148,7 @@ public final class SwarmServices implements AutoCloseable {
             for (ServiceEntry.Attachment attachment : service.attachments()) {
                 List<OfferedService> offered = byId.get(attachment.network());
                 if (offered != null) {
-                    offered(service, attachment, skipped).ifPresent(offered::add);
+                    offered(service, attachment, yielded, skipped).ifPresent(offered::add);
                 }
             }
         }
@@ -153,12 +157,18 @@ public final class SwarmServices implements AutoCloseable {
 
     /** Returns a service as it appears in one of its networks. Only its own network carries its published ports. */
     private Optional<OfferedService> offered(
-            ServiceEntry service, ServiceEntry.Attachment attachment, Map<String, String> skipped) {
+            ServiceEntry service,
+            ServiceEntry.Attachment attachment,
+            YieldedPorts yielded,
+            Map<String, String> skipped) {
         try {
-            return Optional.of(new OfferedService(
-                    specs.get(service, attachment),
-                    attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of(),
-                    attachment.aliases()));
+            List<PublishedPort> all =
+                    attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of();
+            List<PublishedPort> ports = IntStream.range(0, all.size())
+                    .filter(index -> !yielded.contains(service, index))
+                    .mapToObj(all::get)
+                    .toList();
+            return Optional.of(new OfferedService(specs.get(service, attachment), ports, attachment.aliases()));
         } catch (RuntimeException e) {
             skipped.put(
                     "service " + service.name() + " is not available on this node",

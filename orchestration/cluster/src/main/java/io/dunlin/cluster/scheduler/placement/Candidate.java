@@ -190,6 +190,9 @@ public final class Candidate {
         if (desired.maxPerNode() > 0 && tasksOf(task.service()) >= desired.maxPerNode()) {
             return "at the limit of " + desired.maxPerNode() + " tasks per node";
         }
+        if (isHostPortTaken(task)) {
+            return "using the host-mode port for another service";
+        }
         if (!isCapacityKnown) {
             return "";
         }
@@ -197,6 +200,12 @@ public final class Candidate {
             return "short of CPU";
         }
         return isInsufficient(freeMemory, desired.reserved().memoryBytes()) ? "short of memory" : "";
+    }
+
+    /** The counts include the tasks that the current scheduling pass has placed here. */
+    private boolean isHostPortTaken(Requirements task) {
+        return !task.rivals().isEmpty()
+                && (task.occupied().contains(id()) || task.rivals().stream().anyMatch(rival -> tasksOf(rival) > 0));
     }
 
     /**

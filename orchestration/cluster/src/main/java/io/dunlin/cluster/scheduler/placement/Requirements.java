@@ -3,17 +3,39 @@ package io.dunlin.cluster.scheduler.placement;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.EncodedTaskSpec;
+import io.dunlin.cluster.state.PublishedPort;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a new task requires of its node.
  *
  * @param service the ID of the task's service
  * @param level the lowest format level that the node's version must support
+ * @param rivals the IDs of the other services that publish one of the service's host-mode ports
+ * @param occupied the IDs of the nodes on which a task of a rival is running or stopping
  */
-public record Requirements(String service, ServiceTasks desired, String kind, int level) {
+public record Requirements(
+        String service, ServiceTasks desired, String kind, int level, Set<String> rivals, Set<String> occupied) {
     /** Returns the requirements of a task with the given specification, which need not be the current one. */
-    public static Requirements of(String service, ServiceTasks desired, String run, String kind) {
+    public static Requirements of(
+            ClusterState state, ServiceEntry service, ServiceTasks desired, String run, String kind) {
         int level = desired.isJob() ? ClusterState.EXTENDED_LEVEL : EncodedTaskSpec.minLevel(run);
-        return new Requirements(service, desired, kind, level);
+        Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
+                ? Set.of()
+                : state.services().stream()
+                        .filter(service::sharesHostPortWith)
+                        .map(ServiceEntry::id)
+                        .collect(Collectors.toSet());
+        Set<String> occupied = rivals.isEmpty()
+                ? Set.of()
+                : state.tasks().stream()
+                        .filter(task -> rivals.contains(task.service()) && task.phase() != TaskPhase.COMPLETE)
+                        .map(TaskEntry::node)
+                        .collect(Collectors.toSet());
+        return new Requirements(service.id(), desired, kind, level, rivals, occupied);
     }
 }

@@ -61,6 +61,7 @@ final class ServicePlan {
 
     private final ServiceEntry entry;
     private final Map<String, List<TaskEntry>> history = new HashMap<>();
+    private final Map<String, Requirements> requirements = new HashMap<>();
     private final Map<String, NodeSelector> selectors = new HashMap<>();
     private Optional<UpdateProgress> progress;
 
@@ -235,7 +236,8 @@ final class ServicePlan {
     }
 
     Requirements requirements(String run) {
-        return Requirements.of(service, desired, run, inspector.kind(run));
+        return requirements.computeIfAbsent(
+                run, _ -> Requirements.of(round.state, entry, desired, run, inspector.kind(run)));
     }
 
     private NodeSelector selector(String run) {

@@ -44,7 +44,7 @@ public record TaskCounts(int desired, int completed) {
         tasks.stream()
                 .filter(task -> task.isWanted() && !down.contains(task.node()))
                 .forEach(task -> nodes.add(task.node()));
-        var requirements = Requirements.of(service.id(), desired, desired.run(), desired.kind());
+        var requirements = Requirements.of(state, service, desired, desired.run(), desired.kind());
         Candidate.all(state, new Observed(down, Set.of(), Set.of(), Map.of())).values().stream()
                 .filter(node -> node.rejectionReason(requirements).isEmpty())
                 .forEach(node -> nodes.add(node.id()));
