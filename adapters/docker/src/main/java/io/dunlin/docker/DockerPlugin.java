@@ -106,6 +106,15 @@ public final class DockerPlugin implements AutoCloseable {
     }
 
     /**
+     * Deletes the Docker networks that the node has created for a swarm, after disconnecting their containers. Call it
+     * when the node leaves that swarm, before {@link #close}: without its driver, Docker needs 45 s to remove a
+     * network. Failures are logged.
+     */
+    public void removeStandIns() {
+        cleaner.removeStandIns();
+    }
+
+    /**
      * Returns one human-readable line for each unresolved container problem. For example, if a container cannot resolve
      * the DNS names of containers on other hosts, the line says so and gives the remedy. Thread-safe; does not block.
      */

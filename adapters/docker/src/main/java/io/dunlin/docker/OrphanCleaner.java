@@ -102,6 +102,33 @@ final class OrphanCleaner {
         }
     }
 
+    /** See {@link DockerPlugin#removeStandIns}. Thread-safe. */
+    void removeStandIns() {
+        for (DockerNetwork network : state.networks()) {
+            try {
+                if (network.isStandIn()) {
+                    disconnectAndDelete(network.id());
+                }
+            } catch (IOException e) {
+                LOG.warn(
+                        log,
+                        "cannot remove Docker's stand-in for network " + network.name() + ": " + e.getMessage()
+                                + "; remove it with \"docker network rm " + network.id() + "\"");
+            }
+        }
+    }
+
+    private void disconnectAndDelete(String id) throws IOException {
+        var standIns = new StandIns(engine.client());
+        for (Engine.Attached each : engine.network(id)
+                .map(Engine.Network::attached)
+                .orElse(Map.of())
+                .values()) {
+            standIns.disconnect(id, each.container().orElse(each.name()));
+        }
+        standIns.delete(id);
+    }
+
     /** Returns the error of the last cleanup pass, or empty if it succeeded. */
     Optional<String> lastError() {
         return lastError;

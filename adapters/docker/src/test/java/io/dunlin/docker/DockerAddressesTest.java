@@ -232,6 +232,20 @@ class DockerAddressesTest {
     }
 
     @Test
+    void leavingTheSwarmRemovesTheStandInsButNotTheNetworksOfTheUser() throws IOException {
+        daemon.answers.put("/networks/s1", "{\"Containers\":{\"c1\":{\"Name\":\"job\",\"EndpointID\":\"e1\"}}}");
+        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true, false));
+
+        tidying.removeStandIns();
+        assertThat(daemon.posted).containsExactly("/networks/s1/disconnect");
+        assertThat(daemon.deleted).containsExactly("/networks/s1");
+
+        daemon.close();
+        tidying.removeStandIns();
+        assertThat(lines).anyMatch(line -> line.startsWith("cannot remove Docker's stand-in for network shop"));
+    }
+
+    @Test
     void aFailingCleanupIsReportedButAStoppedDaemonIsNot() throws IOException {
         daemon.answers.put("/networks/" + ID, "not JSON");
         tidying.reconcile();

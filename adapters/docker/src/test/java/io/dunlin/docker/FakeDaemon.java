@@ -22,6 +22,9 @@ final class FakeDaemon implements AutoCloseable {
     /** The paths of the DELETE requests so far. */
     final List<String> deleted = new CopyOnWriteArrayList<>();
 
+    /** The paths of the POST requests so far. */
+    final List<String> posted = new CopyOnWriteArrayList<>();
+
     private final LocalServer server;
 
     /**
@@ -46,6 +49,8 @@ final class FakeDaemon implements AutoCloseable {
                     HttpRequest.read(lines.read().orElseThrow(() -> new IOException("nothing")), lines, 4096);
             if (request.method().equals("DELETE")) {
                 deleted.add(request.target());
+            } else if (request.method().equals("POST")) {
+                posted.add(request.target());
             }
             String answer = answers.get(request.target());
             lines.write(

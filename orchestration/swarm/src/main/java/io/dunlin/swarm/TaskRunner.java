@@ -82,6 +82,9 @@ public interface TaskRunner {
         return Optional.empty();
     }
 
+    /** Removes what the runner has set up for the swarm, after the node has left it and has stopped its tasks. */
+    default void onSwarmLeft() {}
+
     /** Returns the labels of the runner's container engine, which {@code engine.labels} constraints match. */
     default Map<String, String> labels() {
         return Map.of();

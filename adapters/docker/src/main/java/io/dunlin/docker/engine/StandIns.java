@@ -141,6 +141,21 @@ public record StandIns(EngineClient client) {
         }
     }
 
+    /** Disconnects a container, given by its name or ID, from a Docker network. The container keeps running. */
+    public void disconnect(String id, String container) throws IOException {
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Container", container)
+                .put("Force", true);
+        try {
+            var _ = client.post("/networks/" + id + "/disconnect", request, TIMEOUT);
+        } catch (EngineException e) {
+            if (!e.isUnknown()) {
+                throw e;
+            }
+        }
+    }
+
     /**
      * Deletes a Docker network, unless it is already gone.
      *

@@ -125,6 +125,14 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         return driver::close;
     }
 
+    @Override
+    public void onSwarmLeft() {
+        DockerPlugin driver = plugin;
+        if (driver != null) {
+            driver.removeStandIns();
+        }
+    }
+
     private synchronized HostEngine host() throws IOException {
         if (found == null) {
             found = HostEngine.find(sockets, directory, engineApi, log);

@@ -199,6 +199,7 @@ public final class TaskAgent implements AutoCloseable {
     /** Stops all tasks of this node and deletes their logs, because the node is leaving its swarm. Idempotent. */
     public void removeTasks() throws InterruptedException {
         shutDown(false);
+        runners.all().forEach(TaskRunner::onSwarmLeft);
     }
 
     private void shutDown(boolean keepsHistory) throws InterruptedException {

@@ -75,6 +75,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile boolean hasConnections;
     volatile boolean isOnProbation;
     volatile boolean isClone;
+    volatile boolean hasLeft;
 
     /** Whether the service has healthy tasks on other nodes. */
     volatile boolean isServedByOthers;
@@ -183,6 +184,11 @@ final class ScriptedNode implements AutoCloseable {
         @Override
         public void forget(String task) {
             logs.remove(task);
+        }
+
+        @Override
+        public void onSwarmLeft() {
+            hasLeft = true;
         }
     }
 
@@ -350,6 +356,10 @@ final class ScriptedNode implements AutoCloseable {
 
     void shutDown() {
         runToCompletion(agent::shutDown);
+    }
+
+    void leaveSwarm() {
+        runToCompletion(agent::removeTasks);
     }
 
     void release() {

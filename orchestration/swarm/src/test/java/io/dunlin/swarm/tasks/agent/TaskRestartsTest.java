@@ -322,4 +322,14 @@ class TaskRestartsTest {
         assertThat(node.runs.getFirst().isEnded).isTrue();
         assertThat(node.status()).isEqualTo("RUNNING NONE");
     }
+
+    @Test
+    void theRunnerIsToldWhenTheNodeLeavesItsSwarmButNotWhenItShutsDown() {
+        node.assign(PROGRAM);
+        node.shutDown();
+        assertThat(node.hasLeft).isFalse();
+        node.restart();
+        node.leaveSwarm();
+        assertThat(node.hasLeft).isTrue();
+    }
 }
