@@ -95,6 +95,11 @@ public final class Candidate {
         return !isAwaited && TaskKinds.isShutDown(capacity);
     }
 
+    /** Returns whether the node has shut down without having been drained or paused, and so will probably return. */
+    public boolean mayReturn() {
+        return isShutDown() && node.availability() == Availability.ACTIVE;
+    }
+
     public boolean lacksRunnerFor(String kind) {
         return !capacity.kinds().contains(kind);
     }

@@ -6,12 +6,16 @@ import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
 /** Starts a task in each slot that has none, once the slot's previous task has stopped. */
 record EmptySlots(ServicePlan plan, TaskInspector inspector) {
+    /** How long a slot {@linkplain ServicePlan#canWaitFor waits} for a node that has shut down. */
+    private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(1);
+
     void fill() {
         long free = plan.desired.maxConcurrent() == 0
                 ? Long.MAX_VALUE
@@ -30,6 +34,11 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
                 continue;
             }
             boolean isRestart = slot.last().isPresent() && !plan.vacated.contains(slot.key);
+            if (isRestart && awaitsReturn(slot, slot.last().orElseThrow())) {
+                heldBack++;
+                plan.pendingSlots.add(slot.number);
+                continue;
+            }
             Optional<Candidate> node = unplaceable.contains(run.get())
                     ? Optional.empty()
                     : plan.select(slot, run.get(), each -> isRestart || !each.isAwaited());
@@ -54,6 +63,12 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
         } else if (plan.pendingReason.isEmpty()) {
             reportAbandoned();
         }
+    }
+
+    private boolean awaitsReturn(Slot slot, TaskEntry last) {
+        // The absolute value bounds the wait if another node's clock has dated the task's end in the future.
+        Duration elapsed = Duration.ofMillis(Math.abs(plan.round.nowMillis - last.sinceMillis()));
+        return plan.canWaitFor(slot, last) && !plan.round.hasElapsed(elapsed, RETURN_TIMEOUT);
     }
 
     /** Explains why a service stays below its desired count although no task is pending. */

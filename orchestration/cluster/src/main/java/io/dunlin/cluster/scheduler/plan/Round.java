@@ -55,6 +55,15 @@ final class Round {
         this.candidates = Candidate.all(state, observed);
     }
 
+    /** Returns whether several nodes have shut down, as they do one after another before the whole cluster restarts. */
+    boolean isClusterShuttingDown() {
+        return candidates.values().stream()
+                        .filter(Candidate::mayReturn)
+                        .limit(2)
+                        .count()
+                > 1;
+    }
+
     TaskTraits traits(String run) {
         return traits.computeIfAbsent(run, parser);
     }

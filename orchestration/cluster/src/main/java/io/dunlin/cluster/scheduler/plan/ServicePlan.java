@@ -166,6 +166,18 @@ final class ServicePlan {
                         task -> !inspector.isOnDrainedNode(task) && (isTwin(task, slot) || inspector.isSteady(task)));
     }
 
+    /**
+     * Returns whether a slot should wait for its task's node to return. Otherwise, the last host to shut down would
+     * collect all replicas, and keep them after the restart. A service that nothing else serves cannot wait.
+     */
+    boolean canWaitFor(Slot slot, TaskEntry task) {
+        return !desired.isJob()
+                && !desired.isGlobal()
+                && inspector.node(task).filter(Candidate::mayReturn).isPresent()
+                && round.isClusterShuttingDown()
+                && hasOther(slot, inspector::isServing);
+    }
+
     /** Returns whether a task is as good as a slot's outdated one, however briefly the leader has watched it. */
     private boolean isTwin(TaskEntry task, Slot slot) {
         return inspector.isServing(task)

@@ -15,12 +15,15 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReschedulingTest {
     private static final TaskSpec V1 = TaskSpec.program("v1");
@@ -228,5 +231,49 @@ class ReschedulingTest {
             agents.run(1);
             assertThat(agents.nodesInUse()).as("not " + constraint).containsExactly("x", "z");
         }
+    }
+
+    private void shutDown(String node) {
+        agents.report(node, new NodeCapacity(List.of(), Resources.NONE));
+        agents.run(5);
+        agents.setUp(node, false);
+    }
+
+    /** The last host cannot report its shutdown, because the managers have lost their quorum by then. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hostsThatShutDownOneAfterAnotherDoNotLeaveEveryReplicaToTheLast(boolean isStartFirst) {
+        create(V1, Replicas.of(6).update(UpdatePolicy.DEFAULT.startFirst(isStartFirst)));
+        shutDown("x");
+        assertThat(agents.nodesInUse()).hasSize(6);
+        shutDown("y");
+        agents.setUp("z", false);
+
+        agents.restartLeader();
+        for (String node : List.of("z", "y", "x")) {
+            boot(node);
+            agents.run(10);
+        }
+        assertThat(agents.nodesInUse()).hasSize(6).contains("x", "y", "z");
+    }
+
+    @Test
+    void replicasWaitAMinuteForHostsThatHaveShutDownTogether() {
+        create(V1, Replicas.of(6));
+        shutDown("x");
+        shutDown("y");
+        agents.run(50);
+        assertThat(agents.nodesInUse()).containsExactly("z", "z", "z");
+        agents.run(10);
+        assertThat(agents.nodesInUse()).hasSize(6).containsOnly("z");
+    }
+
+    @Test
+    void theOnlyReplicaDoesNotWaitForItsHost() {
+        create(V1, Replicas.of(1));
+        shutDown(agents.nodesInUse().getFirst());
+        String second = agents.nodesInUse().getFirst();
+        shutDown(second);
+        assertThat(agents.nodesInUse()).hasSize(1).doesNotContain(second);
     }
 }
