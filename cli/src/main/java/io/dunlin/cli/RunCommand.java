@@ -89,7 +89,7 @@ final class RunCommand implements Callable<Integer> {
 
     /**
      * The maximum time to wait for the node before reporting readiness to the service manager anyway. The limit is
-     * needed because an endpoint may wait indefinitely for an IP address. Meanwhile, the service manager would delay
+     * needed because the host or an endpoint may wait indefinitely for an IP address. The service manager would delay
      * dependent units, and eventually kill the node for starting too slowly.
      */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
@@ -208,10 +208,12 @@ final class RunCommand implements Callable<Integer> {
         var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
         Consumer<String> progress =
                 log.progressPrinter(out, InstantSource.system()).andThen(notifier::status);
+        Runnable reportReady = notifier.readyWithin(READY_TIMEOUT);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
         plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
         plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
+        awaitListeners(plan, progress);
         if (plan.isEmpty()) {
             paths.checkTlsPort();
         }
@@ -234,12 +236,11 @@ final class RunCommand implements Callable<Integer> {
                 changes.start(() -> host.reload(config + " has changed"));
             }
             if (node.isPresent()) {
-                node.get().awaitReady(READY_TIMEOUT);
-                notifier.ready();
                 node.get().awaitReady();
+                reportReady.run();
                 host.warmUp(node.get());
             } else {
-                notifier.ready(); // The node is ready for "swarm init" or "swarm join".
+                reportReady.run(); // The node is ready for "swarm init" or "swarm join".
             }
         } catch (Exception e) {
             cleanUpFailedStart(shutdown, changes);
@@ -247,6 +248,16 @@ final class RunCommand implements Callable<Integer> {
         }
         shutdown.await();
         return ExitCode.OK;
+    }
+
+    /** Waits for the addresses of the listeners, which may be assigned after the node has been started. */
+    private void awaitListeners(Optional<NodePlan> plan, Consumer<String> progress) throws InterruptedException {
+        NodeOptions options = paths.applyTo(plan.map(NodePlan::options).orElse(NodeOptions.DEFAULT));
+        for (Optional<HostPort> listen : List.of(metrics(plan), ui(plan), options.links().tlsListen())) {
+            if (listen.isPresent()) {
+                HostAddress.awaitListener(listen.get(), Thread::sleep, progress);
+            }
+        }
     }
 
     /**

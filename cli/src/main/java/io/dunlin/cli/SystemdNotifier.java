@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,24 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
      */
     void ready() {
         send("READY=1");
+    }
+
+    /** Returns an action that calls {@link #ready}, and runs it after a timeout. Only its first run has an effect. */
+    Runnable readyWithin(Duration timeout) {
+        var isSent = new AtomicBoolean();
+        Runnable once = () -> {
+            if (!isSent.getAndSet(true)) {
+                ready();
+            }
+        };
+        if (socket.isPresent()) {
+            Thread.ofPlatform().daemon().name("ready-timeout").start(() -> {
+                if (ClientCommand.pause(timeout)) {
+                    once.run();
+                }
+            });
+        }
+        return once;
     }
 
     /** Runs {@code reload}, and notifies the service manager before and after it. */

@@ -55,6 +55,15 @@ final class Machine {
 
     /** Starts the node with further environment variables. It never inherits a proxy from the test's environment. */
     void start(Map<String, String> environment, String... options) {
+        launch(environment, options);
+        Await.await(
+                this::logTail,
+                () -> succeeds("stats", "--control", socket().toString())
+                        || logText().contains("waits: no node runs here yet"));
+    }
+
+    /** Starts the node's process without waiting for it. */
+    void launch(Map<String, String> environment, String... options) {
         var command = new ArrayList<>(
                 List.of("ip", "netns", "exec", lab.path(name).getFileName().toString()));
         command.addAll(OwnProgram.command(
@@ -69,10 +78,6 @@ final class Machine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.await(
-                this::logTail,
-                () -> succeeds("stats", "--control", socket().toString())
-                        || logText().contains("waits: no node runs here yet"));
     }
 
     /** Kills the node with SIGKILL, as in a power failure. */

@@ -2,11 +2,11 @@ package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,13 +43,19 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     <T> Optional<T> await(StartAction<T> start, Consumer<String> log) throws IOException {
         boolean isLogged = false;
         while (true) {
+            boolean wasUsable = InterfaceAddress.isUsable(address);
             try {
                 return Optional.of(start.run());
             } catch (IOException e) {
-                if (isAssigned()) {
-                    throw e;
+                if (InterfaceAddress.isUsable(address)) {
+                    if (wasUsable) {
+                        throw e;
+                    }
+                    continue; // The address has arrived during the attempt.
                 }
-                if (device.flatMap(InterfaceAddress::find).isPresent()) {
+                if (device.filter(name -> !InterfaceAddress.has(name, address))
+                        .flatMap(InterfaceAddress::find)
+                        .isPresent()) {
                     return Optional.empty();
                 }
                 if (!isLogged) {
@@ -85,9 +91,21 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
         return found.get();
     }
 
-    private boolean isAssigned() throws IOException {
-        InetAddress given = address.toInetAddress();
-        return given.isLoopbackAddress() || NetworkInterface.getByInetAddress(given) != null;
+    /**
+     * Waits until this host has the IP address of a listener. Returns at once for a host name.
+     *
+     * @param log receives a log line if the address is missing
+     */
+    public static void awaitListener(HostPort listen, Readiness.Sleeper sleeper, Consumer<String> log)
+            throws InterruptedException {
+        InetAddress literal = listen.address().getAddress();
+        if (literal == null || literal.isLinkLocalAddress() || InterfaceAddress.isUsable(IpAddress.of(literal))) {
+            return;
+        }
+        LOG.warn(log, "waiting to listen on " + listen + ": no interface of this host has that address");
+        while (!InterfaceAddress.isUsable(IpAddress.of(literal))) {
+            sleeper.sleep(POLL_INTERVAL);
+        }
     }
 
     private void pauseAfter(IOException cause) throws IOException {

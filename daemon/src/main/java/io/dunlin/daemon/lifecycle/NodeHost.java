@@ -110,7 +110,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     }
 
     /**
-     * Restores the host's stored swarm membership, if any, and starts the node.
+     * Restores the host's stored swarm membership, if any, and starts the node once the host has an address for it.
      *
      * @param read the parsed configuration file, if there is one
      * @return the node, which is not ready yet, or empty if the host is not in a swarm and has no configuration file
@@ -121,15 +121,28 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 .options()
                 .links();
         swarm.resume();
-        Optional<NodePlan> plan = read.or(this::plan);
+        if (read.isPresent()) {
+            var _ = start(read.get());
+        } else {
+            swarm.awaitPlan(this::reportWait, this::startOrIdle);
+        }
+        engineApi.started();
+        return Optional.ofNullable(node);
+    }
+
+    private void reportWait(String reason) throws IOException {
+        controlSocket.serveHostOnly(reason);
+        LOG.warn(log, reason);
+    }
+
+    private void startOrIdle(Optional<NodePlan> plan) throws IOException {
         if (plan.isEmpty()) {
             controlSocket.serveHostOnly(IDLE);
             LOG.info(log, "control socket " + controlSocket.path());
             LOG.info(log, "node " + name + " waits: " + IDLE);
+        } else if (node == null) { // "swarm join" starts the node itself if it ends the wait.
+            var _ = start(applyOptions.apply(plan.get()));
         }
-        Optional<NodeSupervisor> started = plan.map(this::start);
-        engineApi.started();
-        return started;
     }
 
     private Optional<NodePlan> plan() {
@@ -150,6 +163,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                                 log)
                         .map(this::reportEngineApi),
                 each -> swarm.mode().gossip(each),
+                (each, isOutboundOnly) -> file.isEmpty() && swarm.hasBetterAddress(each, isOutboundOnly),
                 log);
         node = started;
         started.startMonitoring();

@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ public final class NodeSupervisor implements AutoCloseable {
 
     private final NodeStarter start;
     private final Function<NodePlan, Optional<GossipConfig>> gossip;
+    private final BiPredicate<NodePlan, Boolean> hasBetterAddress;
     private final Supplier<NodePlan> file;
     private final Consumer<String> log;
 
@@ -69,15 +71,19 @@ public final class NodeSupervisor implements AutoCloseable {
      *
      * @param file rereads the configuration file
      * @param gossip extracts the gossip settings from a node configuration, or returns empty if gossip is disabled
+     * @param hasBetterAddress tests whether the node should move for another reason than its interface's new address,
+     *     given whether it is outbound-only
      */
     NodeSupervisor(
             NodePlan plan,
             Supplier<NodePlan> file,
             NodeStarter start,
             Function<NodePlan, Optional<GossipConfig>> gossip,
+            BiPredicate<NodePlan, Boolean> hasBetterAddress,
             Consumer<String> log) {
         this.start = start;
         this.gossip = gossip;
+        this.hasBetterAddress = hasBetterAddress;
         this.file = file;
         this.log = log;
         this.plan = plan;
@@ -177,28 +183,34 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void monitorAddress() {
-        Optional<String> device = plan.device();
         try {
-            while (device.isPresent() && !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                checkAddress(device.get());
+            while (plan.device().isPresent() && !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                checkAddress();
             }
         } catch (InterruptedException e) {
             // Interrupted by close().
         }
     }
 
-    private void checkAddress(String device) throws InterruptedException {
-        IpAddress before = Objects.requireNonNull(plan.node().dataPath());
-        if (InterfaceAddress.has(device, before) && !isDown
-                || InterfaceAddress.find(device).isEmpty()) {
+    private void checkAddress() throws InterruptedException {
+        NodePlan current = plan;
+        Optional<String> device = current.device();
+        if (device.isEmpty()) {
             return;
         }
-        if (!isDown && running.node().paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
-            return; // No other node dials its address, so it follows the change without breaking any connection.
+        IpAddress before = Objects.requireNonNull(current.node().dataPath());
+        boolean hasNewAddress = (isDown || !InterfaceAddress.has(device.get(), before))
+                && InterfaceAddress.find(device.get()).isPresent();
+        // Nobody dials an outbound-only node, so it follows the change without breaking any connection.
+        boolean isRoaming =
+                !isDown && running.node().paths().reachability().state() == Reachability.State.OUTBOUND_ONLY;
+        if ((!hasNewAddress || isRoaming) && !hasBetterAddress.test(current, isRoaming)) {
+            return;
         }
         try {
-            move(before, device);
-            awaitReady(running);
+            if (move(current)) {
+                awaitReady(running);
+            }
         } catch (BadInput e) {
             if (closed.getCount() > 0) {
                 LOG.warn(log, "cannot restart the node on its new address yet: " + e.getMessage());
@@ -206,20 +218,27 @@ public final class NodeSupervisor implements AutoCloseable {
         }
     }
 
-    private synchronized void move(IpAddress from, String device) throws InterruptedException {
+    /** Restarts the node on its new address. Returns false if a command has just restarted it. */
+    @SuppressWarnings("ReferenceEquality") // Each start has its own plan.
+    private synchronized boolean move(NodePlan from) throws InterruptedException {
         if (closed.getCount() == 0) {
             throw new InterruptedException("closed");
         }
+        if (plan != from) {
+            return false;
+        }
         UnaryOperator<NodePlan> mergeCommandState = running::withCommands;
         NodePlan next = mergeCommandState.apply(file.get());
-        stop("node " + next.node().name() + " moves from " + from + " to "
-                + next.node().dataPath() + ", the new address of " + device);
+        stop("node " + next.node().name() + " moves from " + from.node().dataPath() + " to "
+                + next.node().dataPath()
+                + next.device().map(device -> ", the new address of " + device).orElse(""));
         Optional<GossipConfig> known = gossip.apply(next);
         if (known.isPresent()) {
             leave(known.get(), next.options().links());
         }
         running = start(next, mergeCommandState);
         isDown = false;
+        return true;
     }
 
     private void stop(String reason) {

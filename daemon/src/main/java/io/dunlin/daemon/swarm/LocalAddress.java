@@ -30,6 +30,11 @@ record LocalAddress(IpAddress address, String device) {
         }
     }
 
+    /** Returns the entry of {@link #all} for an address. */
+    static Optional<LocalAddress> of(IpAddress address) {
+        return all().stream().filter(each -> each.address.equals(address)).findFirst();
+    }
+
     /**
      * Returns the address to advertise if the user has specified none. Container bridges count only if the host has no
      * other address. The choice between IPv4 and IPv6 is made only within one interface, because nothing tells which of

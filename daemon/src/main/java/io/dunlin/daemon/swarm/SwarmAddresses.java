@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param device the interface that had the advertised address, or null if the address is not local, for example behind
  *     NAT
  * @param listen the address to listen on while the node is a manager
- * @param dataPath the local underlay address or interface, or null to use the advertised address
+ * @param dataPath the local underlay address or interface, or null to use the advertised address. It is null only if
+ *     the user has chosen neither of the two
  * @param dataPathPort the data path's UDP port, or 0 to use the swarm's port
  */
 public record SwarmAddresses(
@@ -87,7 +88,8 @@ public record SwarmAddresses(
         if (dataPath != null) {
             var _ = address(dataPath);
         }
-        return new SwarmAddresses(VERSION, address, device, listening.toString(), dataPath, port == null ? 0 : port);
+        String chosen = dataPath == null && advertise != null ? address : dataPath;
+        return new SwarmAddresses(VERSION, address, device, listening.toString(), chosen, port == null ? 0 : port);
     }
 
     private static HostPort parse(String option, String text) {
@@ -120,10 +122,14 @@ public record SwarmAddresses(
     }
 
     private static String defaultAddress(String listening, boolean prefersIpv4, Optional<IpAddress> routed) {
-        return listening.equals("0.0.0.0") || listening.equals("::")
+        return isWildcard(listening)
                 ? LocalAddress.toAdvertise(LocalAddress.all(), prefersIpv4, routed)
                         .toString()
                 : listening;
+    }
+
+    private static boolean isWildcard(String host) {
+        return host.equals("0.0.0.0") || host.equals("::");
     }
 
     private static Optional<String> deviceOf(String address) {
@@ -161,13 +167,45 @@ public record SwarmAddresses(
 
     /**
      * Returns the data path's address or interface name. The interface name is preferred, so that the node can track
-     * address changes.
+     * address changes, and the interface that has the advertised address now is preferred to the stored one.
      */
     String dataPathSetting() {
         if (dataPath != null && !dataPath.equals(advertise)) {
             return dataPath;
         }
-        return device == null || device.equals("lo") ? advertise : device;
+        return device == null || device.equals("lo")
+                ? advertise
+                : deviceOf(advertise).orElse(device);
+    }
+
+    /** Returns false if the listen address is an IP address that this host cannot bind at present. */
+    boolean canListen() {
+        InetAddress literal = currentListenAddress().address().getAddress();
+        return literal == null || InterfaceAddress.isUsable(IpAddress.of(literal));
+    }
+
+    /** Returns whether the user has left the choice of the interface to the node. */
+    boolean isAutomatic() {
+        return dataPath == null && isWildcard(HostPort.parse(listen, PORT).host());
+    }
+
+    /** Returns whether the advertised address was this host's own, and neither it nor a successor is left. */
+    boolean isOffline() {
+        return device != null && deviceOf(currentAdvertiseAddress()).isEmpty();
+    }
+
+    /** Returns what the host lacks before a node can start with these settings, or empty if it lacks nothing. */
+    Optional<String> missing() {
+        if (isOffline()) {
+            return Optional.of("an address on interface " + device);
+        }
+        String setting = dataPathSetting();
+        if (InterfaceAddress.isName(setting)) {
+            return InterfaceAddress.find(setting).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("an address on interface " + setting);
+        }
+        return deviceOf(setting).isPresent() ? Optional.empty() : Optional.of("the address " + setting);
     }
 
     static SwarmAddresses read(Path directory) throws IOException {

@@ -17,11 +17,13 @@ import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class SwarmHost implements AutoCloseable {
 
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CHECK_POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration ADDRESS_POLL_INTERVAL = Duration.ofMillis(500);
 
     private final String name;
     private final Path directory;
@@ -45,6 +48,11 @@ public final class SwarmHost implements AutoCloseable {
     private final Node node;
     private final RunningSwarm runningSwarm = new RunningSwarm();
     private volatile @Nullable SwarmMode swarm;
+
+    /** A callback of {@link #awaitPlan}. */
+    public interface Action<T> {
+        void accept(T value) throws IOException;
+    }
 
     /** This host's node, which is restarted when the host joins or leaves a swarm. */
     public interface Node {
@@ -89,9 +97,75 @@ public final class SwarmHost implements AutoCloseable {
     /**
      * Returns the node configuration to use when there is no configuration file. It is built from the options given
      * when the host joined its swarm.
+     *
+     * @throws BadInput if the host has no address for the node at present
      */
     public Optional<NodePlan> plan() {
-        return Optional.ofNullable(swarm).map(current -> SwarmPlan.of(name, current));
+        return Optional.ofNullable(swarm)
+                .map(current -> SwarmPlan.of(name, current).orElseThrow(() -> new BadInput(waitingLine(current))));
+    }
+
+    private String waitingLine(SwarmMode current) {
+        return "node " + name + " is waiting for "
+                + current.addresses().missing().orElse("an address")
+                + ". To use another one, run \"overlay-node swarm join --advertise-addr INTERFACE MANAGER\"";
+    }
+
+    /**
+     * Waits until the host has an address for its node, and then passes the node's {@link #plan} to an action. Commands
+     * can change the membership during the wait, but not during the action.
+     *
+     * @param waiting receives the reason for the wait whenever it changes
+     */
+    public synchronized void awaitPlan(Action<String> waiting, Action<Optional<NodePlan>> action) throws IOException {
+        String reported = "";
+        for (SwarmMode current = swarm; current != null; current = swarm) {
+            Optional<NodePlan> plan = SwarmPlan.of(name, current);
+            if (plan.isPresent()) {
+                action.accept(plan);
+                return;
+            }
+            String line = waitingLine(current);
+            if (!line.equals(reported)) {
+                reported = line;
+                waiting.accept(line);
+            }
+            awaitAddressPoll();
+        }
+        action.accept(Optional.empty());
+    }
+
+    /** Releases this object's lock for one polling interval. */
+    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    private synchronized void awaitAddressPoll() throws InterruptedIOException {
+        try {
+            wait(ADDRESS_POLL_INTERVAL.toMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for an address");
+        }
+    }
+
+    /**
+     * Returns whether a node that runs with a result of {@link #plan} should move, even if it still has its address.
+     * That is the case if it needs another interface, or if IPv6 was configured before the IPv4 that it has joined with.
+     *
+     * @param isOutboundOnly whether the node is outbound-only, and therefore changes its interface without a restart
+     */
+    public boolean hasBetterAddress(NodePlan running, boolean isOutboundOnly) {
+        SwarmMode current = swarm;
+        return current != null
+                && SwarmPlan.of(name, current)
+                        .filter(next -> (!isOutboundOnly && !next.device().equals(running.device()))
+                                || (isIpv4(next)
+                                        && !isIpv4(running)
+                                        && IpAddress.parse(current.addresses().advertise())
+                                                .isIpv4()))
+                        .isPresent();
+    }
+
+    private static boolean isIpv4(NodePlan plan) {
+        return Objects.requireNonNull(plan.node().dataPath()).isIpv4();
     }
 
     private SwarmMembership.Settings settings(SwarmAddresses addresses) {
@@ -108,7 +182,7 @@ public final class SwarmHost implements AutoCloseable {
     public synchronized void resume() throws IOException {
         if (SwarmMembership.exists(directory)) {
             SwarmAddresses addresses = SwarmAddresses.read(directory);
-            SwarmMembership membership = SwarmMembership.resume(settings(addresses));
+            SwarmMembership membership = resume(addresses);
             try {
                 membership.awaitLostAssignments();
                 adopt(membership, addresses);
@@ -120,10 +194,36 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
+    /** Resumes the membership. A manager that listens on one address waits until the host has it. */
+    private SwarmMembership resume(SwarmAddresses addresses) throws IOException {
+        if (!addresses.canListen()) {
+            try {
+                return SwarmMembership.resume(settings(addresses)); // A worker does not listen.
+            } catch (IOException e) {
+                if (!(e.getCause() instanceof BindException)) {
+                    throw e;
+                }
+                LOG.warn(
+                        log,
+                        "waiting to listen on " + addresses.currentListenAddress()
+                                + ": no interface of this host has that address");
+            }
+            while (!addresses.canListen()) {
+                awaitAddressPoll();
+            }
+        }
+        return SwarmMembership.resume(settings(addresses));
+    }
+
     private void adopt(SwarmMembership membership, SwarmAddresses addresses) throws IOException {
         membership.activate();
         swarm = new SwarmMode(
-                membership, addresses, directory, runningSwarm, engineApi().socket());
+                membership,
+                addresses,
+                directory,
+                new SeedProbe(node.links()),
+                runningSwarm,
+                engineApi().socket());
         MemberStatus status = membership.status();
         LOG.info(
                 log,

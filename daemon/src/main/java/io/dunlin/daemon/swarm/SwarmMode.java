@@ -9,6 +9,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.overlay.seeds.SeedProbe;
 import io.dunlin.runners.TaskRunners;
 import io.dunlin.runners.containers.ContainerTasks;
 import io.dunlin.runners.programs.Programs;
@@ -33,6 +34,7 @@ final class SwarmMode implements ClusterMode {
 
     private final SwarmMembership membership;
     private final Path directory;
+    private final SeedProbe routes;
     private final RunningSwarm runningSwarm;
 
     /** The Engine API socket that this daemon serves. */
@@ -47,6 +49,7 @@ final class SwarmMode implements ClusterMode {
             SwarmMembership membership,
             SwarmAddresses addresses,
             Path directory,
+            SeedProbe routes,
             RunningSwarm runningSwarm,
             Optional<Path> engineApi) {
         this.runningSwarm = runningSwarm;
@@ -54,6 +57,7 @@ final class SwarmMode implements ClusterMode {
         this.membership = membership;
         this.addresses = addresses;
         this.directory = directory;
+        this.routes = routes;
     }
 
     SwarmMembership membership() {
@@ -62,6 +66,30 @@ final class SwarmMode implements ClusterMode {
 
     SwarmAddresses addresses() {
         return addresses;
+    }
+
+    /**
+     * Returns the address to use while the node's own interface has none: that of the route to the swarm. A manager
+     * must have responded, because a default route may merely lead to a public interface that has come up first.
+     */
+    Optional<LocalAddress> substitute() {
+        if (!needsSubstitute()) {
+            return Optional.empty();
+        }
+        return membership.contactAddresses().stream()
+                .flatMap(member -> routes.sourceAddress(member).flatMap(LocalAddress::of).stream())
+                .findFirst();
+    }
+
+    /** A manager stays on its interface, because the other nodes look for it there. */
+    private boolean needsSubstitute() {
+        return addresses.isAutomatic()
+                && addresses.isOffline()
+                && !membership.status().isManager();
+    }
+
+    private String advertise(NodePlan plan) {
+        return needsSubstitute() ? String.valueOf(plan.node().dataPath()) : addresses.currentAdvertiseAddress();
     }
 
     Optional<SwarmControl> control() {
@@ -107,18 +135,17 @@ final class SwarmMode implements ClusterMode {
 
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
-        SwarmAddresses current = addresses;
-        String advertise = current.currentAdvertiseAddress();
+        String advertise = advertise(plan);
         return membership.startNode(
                 plan.node(),
-                current.device() == null ? plan.options().advertise(advertise) : plan.options(),
+                addresses.device() == null ? plan.options().advertise(advertise) : plan.options(),
                 advertise);
     }
 
     @Override
     public Optional<GossipConfig> gossip(NodePlan plan) {
         try {
-            return Optional.of(membership.gossipConfig(plan.node(), addresses.currentAdvertiseAddress()));
+            return Optional.of(membership.gossipConfig(plan.node(), advertise(plan)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,7 +5,6 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
-import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
@@ -32,20 +31,25 @@ public final class SwarmPlan {
     /**
      * Returns the configuration of the node with the given name.
      *
-     * @throws BadInput if the data-path interface currently has no address
+     * @return the configuration, or empty while the host has no address for the node
      */
-    static NodePlan of(String name, SwarmMode node) {
-        String dataPathSetting = node.addresses().dataPathSetting();
-        String address = InterfaceAddress.isName(dataPathSetting)
-                ? InterfaceAddress.find(dataPathSetting)
-                        .map(IpAddress::toString)
-                        .orElseThrow(() -> new BadInput("interface " + dataPathSetting + " has no address"))
-                : dataPathSetting;
+    static Optional<NodePlan> of(String name, SwarmMode node) {
+        if (node.addresses().missing().isPresent()) {
+            return node.substitute().map(local -> of(name, node, local.device(), local.address()));
+        }
+        String setting = node.addresses().dataPathSetting();
+        return (InterfaceAddress.isName(setting)
+                        ? InterfaceAddress.find(setting)
+                        : Optional.of(IpAddress.parse(setting)))
+                .map(address -> of(name, node, setting, address));
+    }
+
+    private static NodePlan of(String name, SwarmMode node, String dataPathSetting, IpAddress address) {
         int given = node.addresses().dataPathPort();
         int port = given != 0 ? given : node.membership().dataPathPort();
         return plan(
                 Map.of("dataPath.address", dataPathSetting),
-                NodeConfig.named(name).dataPath(address).port(port),
+                NodeConfig.named(name).dataPath(address.toString()).port(port),
                 NodeOptions.DEFAULT.ports(given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED));
     }
 }

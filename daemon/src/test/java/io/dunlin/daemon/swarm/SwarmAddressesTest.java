@@ -17,4 +17,12 @@ class SwarmAddressesTest {
         assertThat(SwarmAddresses.choose(null, loopback + ":2378", null, null).listen())
                 .isEqualTo("127.0.0.1:2378");
     }
+
+    @Test
+    void anAdvertisedAddressThatTheUserHasChosenIsNotAutomatic() {
+        assertThat(SwarmAddresses.choose("127.0.0.1", null, null, null).isAutomatic())
+                .isFalse();
+        assertThat(new SwarmAddresses(1, "192.0.2.1", "eth0", "0.0.0.0:2377", null, 0).isAutomatic())
+                .isTrue();
+    }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.overlay.input;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -38,6 +39,22 @@ public final class InterfaceAddress {
     /** Returns whether the address is still assigned to the interface. */
     public static boolean has(String name, IpAddress address) {
         return addresses(name).anyMatch(address.toInetAddress()::equals);
+    }
+
+    /**
+     * Returns whether a socket can use an address of this host. A new IPv6 address is listed for about a second before
+     * that, during duplicate address detection.
+     */
+    public static boolean isUsable(IpAddress address) {
+        InetAddress given = address.toInetAddress();
+        if (given.isLoopbackAddress() || given.isAnyLocalAddress()) {
+            return true;
+        }
+        try (var _ = new DatagramSocket(0, given)) {
+            return NetworkInterface.getByInetAddress(given) != null; // ip_nonlocal_bind lets any address be bound.
+        } catch (SocketException _) {
+            return false;
+        }
     }
 
     /** Returns the interface's address as {@link #find} does, but throws a configuration error if there is none. */

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -285,6 +286,15 @@ public final class SwarmMembership implements Closeable {
                 managers,
                 membership.problem(),
                 view.requiresVerified());
+    }
+
+    /** Returns the known addresses that lead to the managers, or none while no manager responds. */
+    public List<HostPort> contactAddresses() {
+        return membership.reachesManagers()
+                ? Stream.concat(membership.managers().stream(), membership.entryPoints().stream())
+                        .map(at -> new HostPort(at.getHostString(), at.getPort()))
+                        .toList()
+                : List.of();
     }
 
     /** Returns the UDP port that the swarm's nodes use for the data path. */
