@@ -31,6 +31,7 @@ final class ClientStage {
     private final ExternalClients clients;
     private final AtomicReference<ServiceTable> services;
     private final ClientKey key = new ClientKey();
+    private boolean isRefused;
 
     /**
      * Creates the stage for one worker.
@@ -55,6 +56,7 @@ final class ClientStage {
      * when the source address is not assigned to any endpoint. The sending VTEP must be attached to the network.
      */
     boolean isFromClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
+        isRefused = false;
         Route.Remote route = table.vtep(vni, batch.peerHigh(index), batch.peerLow(index));
         return route != null && isFromClient(batch, index, vni, route, nowNanos);
     }
@@ -67,6 +69,7 @@ final class ClientStage {
      *     the backend could not distinguish
      */
     boolean isFromIngress(PacketBatch batch, int index, int vni, boolean isBalanced, long nowNanos) {
+        isRefused = false;
         if (!isBalanced) {
             return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
         }
@@ -81,7 +84,23 @@ final class ClientStage {
                 UdpHeader.destinationPort(memory, transport),
                 IpProtocol.TCP,
                 vni);
-        return clients.flows().fromClient(key, LOCAL_INGRESS, TcpHeader.flags(memory, transport), seconds(nowNanos));
+        return track(LOCAL_INGRESS, TcpHeader.flags(memory, transport), seconds(nowNanos));
+    }
+
+    private boolean track(Route.Remote route, int flags, int now) {
+        boolean isTracked = clients.flows().fromClient(key, route, flags, now);
+        int handshake = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_RST;
+        isRefused = !isTracked && (flags & handshake) == TcpHeader.FLAG_SYN;
+        return isTracked;
+    }
+
+    /**
+     * Returns whether the packet that {@link #isFromClient} or {@link #isFromIngress} has just rejected is a valid SYN
+     * that cannot be tracked, usually because the client uses the same port through another node. It needs a RST, which
+     * makes its ingress node connect from its own address without waiting for a timeout.
+     */
+    boolean isRefused() {
+        return isRefused;
     }
 
     /**
@@ -136,8 +155,8 @@ final class ClientStage {
             return false;
         }
         key.ports(UdpHeader.sourcePort(memory, transport), UdpHeader.destinationPort(memory, transport), protocol, vni);
-        boolean isAccepted = clients.mayReach(key, services.getAcquire())
-                && clients.flows().fromClient(key, route, flags(memory, transport, protocol), now);
+        boolean isAccepted =
+                clients.mayReach(key, services.getAcquire()) && track(route, flags(memory, transport, protocol), now);
         if (isAccepted) {
             recordFirstFragment(batch, index, false, vni, route, now);
         }

@@ -372,7 +372,15 @@ public final class InboundPath {
         Route source = PacketRoute.ofSource(batch, i, vni, table);
         boolean isFromClient = source == null && services.clients().isFromClient(batch, i, vni, table, nowNanos);
         if (!isFromClient && !isSender(i, source)) {
-            batch.drop(i, DropReason.SPOOFED_SOURCE);
+            if (source == null
+                    && services.clients().isRefused()
+                    && PacketRoute.ofDestination(batch, i, vni, table) instanceof Route.Local backend) {
+                counters.drop(DropReason.SPOOFED_SOURCE);
+                SynReset.answer(batch, i);
+                returnToSender(i, backend, network, nowNanos);
+            } else {
+                batch.drop(i, DropReason.SPOOFED_SOURCE);
+            }
             return;
         }
         Route route = PacketRoute.ofDestination(batch, i, vni, table);
@@ -445,12 +453,17 @@ public final class InboundPath {
             // Count the original packet as dropped. Its buffer now holds the ICMP error.
             counters.drop(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
-            long from = IdentityMacs.source(batch, i, destination, decap.sourceMac(i));
-            VxlanEncap.encap(batch, i, network.vni().value(), from, decap.sourceMac(i));
-            egress.toUnderlay(batch, i, network, nowNanos);
+            returnToSender(i, destination, network, nowNanos);
         } else {
             batch.drop(i, DropReason.TOO_BIG);
         }
         return false;
+    }
+
+    /** Sends the answer that has replaced a packet for a local endpoint back to the packet's VTEP. */
+    private void returnToSender(int i, Route.Local destination, ForwardingTable.Network network, long nowNanos) {
+        long from = IdentityMacs.source(batch, i, destination, decap.sourceMac(i));
+        VxlanEncap.encap(batch, i, network.vni().value(), from, decap.sourceMac(i));
+        egress.toUnderlay(batch, i, network, nowNanos);
     }
 }

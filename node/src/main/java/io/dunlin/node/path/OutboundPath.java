@@ -391,7 +391,7 @@ public final class OutboundPath {
                         && hasServices
                         && own.equals(services.clients().ingress(vni));
                 if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, isRewritten, nowNanos)) {
-                    batch.drop(i, DropReason.SPOOFED_SOURCE);
+                    refuseClient(i, own, vni, nowNanos);
                 } else if (hasIsolation && services.isolation().blocksDestination(batch, i, vni)) {
                     batch.drop(i, DropReason.ISOLATED);
                 } else if ((!hasRules || policy.passes(i, own, local, vni, table, trace, nowNanos))
@@ -422,6 +422,18 @@ public final class OutboundPath {
         if (!batch.isDropped(i)) {
             egress.toUnderlay(batch, i, network, nowNanos);
         }
+    }
+
+    /** Drops a client's packet that a local backend may not receive, or replaces it with a RST. */
+    private void refuseClient(int i, Route.Local ingress, int vni, long nowNanos) {
+        if (!services.clients().isRefused()) {
+            batch.drop(i, DropReason.SPOOFED_SOURCE);
+            return;
+        }
+        counters.drop(DropReason.SPOOFED_SOURCE);
+        SynReset.answer(batch, i);
+        services.inbound(batch, i, vni, nowNanos); // The ingress endpoint expects the RST from the virtual IP.
+        egress.toDevice(i, ingress);
     }
 
     /**

@@ -16,6 +16,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +123,37 @@ class ExternalClientsTest {
         assertThat(node.counters.drops()).isEqualTo(Map.of(DropReason.SPOOFED_SOURCE, 1L));
     }
 
+    @Test
+    void theSameClientPortThroughAnotherNodeIsRefusedAtOnce() {
+        receive(one, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
+        receive(other, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
+        assertThat(node.arrived("web")).hasSize(1);
+        assertThat(PathFixture.takeAll(other))
+                .singleElement()
+                .satisfies(frame -> assertReset(Arrays.copyOfRange(frame, 22, frame.length), WEB));
+
+        receive(other, CLIENT, WEB, tcp(4000, 80, Transport.SYN | Transport.ACK));
+        receive(other, "10.0.0.77", WEB, tcp(4000, 80, Transport.SYN));
+        answer(Transport.SYN | Transport.ACK);
+        assertThat(other.waiting()).isZero();
+        assertThat(PathFixture.takeAll(one)).hasSize(1);
+    }
+
+    private static void assertReset(byte[] packet, String source) {
+        byte[] syn = Ipv4Packet.of(CLIENT, WEB)
+                .carrying(tcp(4000, 80, Transport.SYN))
+                .bytes();
+        byte[] expected =
+                Ipv4Packet.of(source, CLIENT).carrying(tcp(80, 4000, 0x14)).bytes();
+        assertThat(packet).hasSameSizeAs(expected);
+        assertThat(Arrays.copyOfRange(packet, 12, 24))
+                .as("addresses and ports")
+                .isEqualTo(Arrays.copyOfRange(expected, 12, 24));
+        assertThat(packet[33]).as("RST and ACK").isEqualTo(expected[33]);
+        assertThat(ByteBuffer.wrap(packet).getInt(28))
+                .isEqualTo(ByteBuffer.wrap(syn).getInt(24) + 1);
+    }
+
     /** Adds this node's ingress endpoint, and a virtual IP whose only backend is "web". */
     private void publishHere() {
         var address = IpAddress.parse("10.0.0.11");
@@ -151,6 +183,7 @@ class ExternalClientsTest {
         receive(one, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
         connectHere();
         assertThat(node.arrived("web")).hasSize(1);
+        assertThat(node.arrived("ingress")).singleElement().satisfies(packet -> assertReset(packet, VIP));
 
         answer(Transport.SYN | Transport.ACK);
         assertThat(PathFixture.takeAll(one)).hasSize(1);
@@ -163,6 +196,7 @@ class ExternalClientsTest {
         connectHere();
         receive(one, CLIENT, WEB, tcp(4000, 80, Transport.SYN));
         assertThat(node.arrived("web")).hasSize(1);
+        assertThat(PathFixture.takeAll(one)).as("the RST").hasSize(1);
 
         answer(Transport.SYN | Transport.ACK);
         assertThat(node.arrived("ingress")).hasSize(1);
