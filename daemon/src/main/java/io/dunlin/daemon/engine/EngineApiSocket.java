@@ -91,6 +91,8 @@ public final class EngineApiSocket implements Closeable {
                 if (setting.path().isEmpty()) {
                     SocketGroup.allowPassage(ControlPath.directory(System.getenv()));
                 }
+                group.obstacle(directory)
+                        .ifPresent(closed -> LOG.warn(log, "the group " + group.group() + " cannot reach the Engine API socket: let it enter " + closed));
             }
             status = EngineApiStatus.served(path);
             LOG.info(log, "Engine API socket " + path);

@@ -7,10 +7,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** The group whose members may use the Engine API socket. */
@@ -45,6 +47,20 @@ record SocketGroup(GroupPrincipal group) {
         permissions.add(PosixFilePermission.GROUP_EXECUTE);
         permissions.add(PosixFilePermission.OTHERS_EXECUTE);
         Files.setPosixFilePermissions(directory, permissions);
+    }
+
+    /** Returns the directory, or its nearest parent, that the group cannot enter. */
+    Optional<Path> obstacle(Path directory) throws IOException {
+        for (Path each = directory.toRealPath(); each != null; each = each.getParent()) {
+            PosixFileAttributes attributes = Files.readAttributes(each, PosixFileAttributes.class);
+            PosixFilePermission needed = attributes.group().equals(group)
+                    ? PosixFilePermission.GROUP_EXECUTE
+                    : PosixFilePermission.OTHERS_EXECUTE;
+            if (!attributes.permissions().contains(needed)) {
+                return Optional.of(each);
+            }
+        }
+        return Optional.empty();
     }
 
     private void give(Path file, String permissions) throws IOException {

@@ -246,6 +246,8 @@ class DaemonEngineApiTest {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                         .isEqualTo(file.equals(socket) ? "rw-rw----" : "rwx--x---");
             }
+            // The temporary directory is private.
+            assertThat(log).anyMatch(line -> line.endsWith("let it enter " + directory));
         }
         assertThat(EngineApiSetting.parse("group=docker"))
                 .isEqualTo(new EngineApiSetting(true, Optional.empty(), true, Optional.of("docker")));
