@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper sleeper) {
     private static final PrintableLog LOG = PrintableLog.of(HostAddress.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(20);
 
     /** A startup action that requires the data-path address to be assigned to the host. */
     @FunctionalInterface
@@ -95,15 +96,19 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
      * Waits until this host has the IP address of a listener. Returns at once for a host name.
      *
      * @param log receives a log line if the address is missing
+     * @throws IOException if the address does not arrive in time. It may be mistyped, so the node must not look started
      */
     public static void awaitListener(HostPort listen, Readiness.Sleeper sleeper, Consumer<String> log)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         InetAddress literal = listen.address().getAddress();
         if (literal == null || literal.isLinkLocalAddress() || InterfaceAddress.isUsable(IpAddress.of(literal))) {
             return;
         }
         LOG.warn(log, "waiting to listen on " + listen + ": no interface of this host has that address");
-        while (!InterfaceAddress.isUsable(IpAddress.of(literal))) {
+        for (long polls = LISTENER_TIMEOUT.dividedBy(POLL_INTERVAL); !InterfaceAddress.isUsable(IpAddress.of(literal)); polls--) {
+            if (polls == 0) {
+                throw new IOException("cannot listen on " + listen + ": no interface of this host has that address");
+            }
             sleeper.sleep(POLL_INTERVAL);
         }
     }

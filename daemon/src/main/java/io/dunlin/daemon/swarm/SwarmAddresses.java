@@ -40,6 +40,9 @@ public record SwarmAddresses(
     static final String FILE = "place.json";
     public static final int PORT = 2377;
 
+    /** An empty file that confirms a null {@code dataPath}. Version 0.3.0 also stored null for a chosen address. */
+    private static final String AUTOMATIC_FILE = "place.automatic";
+
     private static final int VERSION = 1;
     private static final int MAX_PORT = 65_535;
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -218,7 +221,12 @@ public record SwarmAddresses(
                 throw new IllegalArgumentException("it is empty");
             }
             place.check();
-            return place;
+            boolean isConfirmed =
+                    place.dataPath != null || new MemberFile(directory, AUTOMATIC_FILE).read().isPresent();
+            return isConfirmed
+                    ? place
+                    : new SwarmAddresses(
+                            VERSION, place.advertise, place.device, place.listen, place.advertise, place.dataPathPort);
         } catch (JacksonException e) {
             throw corrupt(directory, e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {
@@ -255,9 +263,13 @@ public record SwarmAddresses(
 
     void write(Path directory) throws IOException {
         new MemberFile(directory, FILE).write(JSON.writeValueAsBytes(this));
+        if (dataPath == null) {
+            new MemberFile(directory, AUTOMATIC_FILE).write(new byte[0]);
+        }
     }
 
     static void remove(Path directory) throws IOException {
+        new MemberFile(directory, AUTOMATIC_FILE).delete();
         new MemberFile(directory, FILE).delete();
     }
 }

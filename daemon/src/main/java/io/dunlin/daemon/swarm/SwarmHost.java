@@ -371,6 +371,9 @@ public final class SwarmHost implements AutoCloseable {
     public synchronized void leave(boolean isForced) throws IOException {
         SwarmMode current = requireNode();
         current.membership().leave(isForced);
+        if (current.control().isEmpty()) {
+            LOG.warn(log, "the node has not started, so tasks that survived its restart keep running: stop them by hand");
+        }
         current.removeTasks();
         current.membership().close();
         swarm = null;

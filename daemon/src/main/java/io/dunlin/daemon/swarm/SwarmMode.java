@@ -5,6 +5,7 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.JoinPolicy;
@@ -42,6 +43,9 @@ final class SwarmMode implements ClusterMode {
 
     private volatile SwarmAddresses addresses;
 
+    /** The last {@link #substitute} through which a manager has responded. */
+    private volatile @Nullable LocalAddress confirmed;
+
     /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
@@ -74,11 +78,32 @@ final class SwarmMode implements ClusterMode {
      */
     Optional<LocalAddress> substitute() {
         if (!needsSubstitute()) {
+            confirmed = null;
             return Optional.empty();
         }
-        return membership.contactAddresses().stream()
-                .flatMap(member -> routes.sourceAddress(member).flatMap(LocalAddress::of).stream())
-                .findFirst();
+        LocalAddress known = confirmed;
+        if (known != null && LocalAddress.all().contains(known)) {
+            return Optional.of(known);
+        }
+        for (HostPort member : membership.contactAddresses()) {
+            Optional<LocalAddress> source = routes.sourceAddress(member).flatMap(LocalAddress::of);
+            if (source.isPresent() && responds(member)) {
+                confirmed = source.get();
+                return source;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Opens a new connection, because the existing ones look alive for a while after their address has gone. */
+    private boolean responds(HostPort member) {
+        try {
+            var _ = membership.findManagers(List.of(member.address()));
+            return true;
+        } catch (IOException e) {
+            LOG.debug("no manager responds at {}: {}", member, e.getMessage());
+            return false;
+        }
     }
 
     /** A manager stays on its interface, because the other nodes look for it there. */

@@ -3,6 +3,7 @@ package io.dunlin.daemon.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +36,16 @@ class HostAddressTest {
                 .singleElement()
                 .asString()
                 .startsWith("is waiting for the address 203.0.113.1, which no interface");
+    }
+
+    @Test
+    void aListenerDoesNotWaitForeverForAMistypedAddress() {
+        var listen = new HostPort("203.0.113.1", 9323);
+
+        assertThatThrownBy(() -> HostAddress.awaitListener(listen, _ -> pauses++, steps::add))
+                .isInstanceOf(IOException.class)
+                .hasMessageStartingWith("cannot listen on 203.0.113.1:9323");
+        assertThat(pauses).isPositive();
     }
 
     @Test
