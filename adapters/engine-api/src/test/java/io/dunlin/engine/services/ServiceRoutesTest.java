@@ -268,6 +268,17 @@ class ServiceRoutesTest {
         assertThat(tasks.get(TaskOption.OOM_SCORE_ADJ)).contains(5);
     }
 
+    /** Returns the networks of a service, which include the previous ones until the old tasks are gone. */
+    private List<String> networks(String service) {
+        try {
+            return services.swarm.service(null, service).networks().stream()
+                    .map(SwarmService.Network::name)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Test
     void aServiceIsOnlyInTheNetworksThatItNames() throws IOException {
         assertThat(services.create(spec("web")).network()).contains("ingress");
@@ -276,9 +287,7 @@ class ServiceRoutesTest {
 
         services.update(
                 "web", NETWORKS, "[{'Target':'" + services.networkId("back").substring(0, 12) + "'}]");
-        assertThat(services.swarm.service(null, "web").networks())
-                .map(SwarmService.Network::name)
-                .containsExactly("back");
+        await(() -> networks("web").toString(), () -> networks("web").equals(List.of("back")));
         assertThat(services.update("web", "/EndpointSpec/Mode", "'dnsrr'")
                         .spec()
                         .vips())
