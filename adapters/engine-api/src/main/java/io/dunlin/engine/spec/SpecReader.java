@@ -41,6 +41,12 @@ public final class SpecReader {
     /** Leaves room for other annotations in the swarm's limit. */
     private static final int MAX_WORDING_LENGTH = 60_000;
 
+    /**
+     * The annotation that makes an update advance the version, as in Docker, although it changes nothing. The managers
+     * know its name, and do not let it replace the previous specification.
+     */
+    private static final String UNCHANGED_UPDATES = "docker.unchanged-updates";
+
     private final ObjectNode request;
     private final Optional<String> unknownFields;
     private final ApiVersion version;
@@ -115,6 +121,9 @@ public final class SpecReader {
             warnings.add("the specification is too large to be kept as written: it is shown in a normalized form");
         } else if (!wording.isEmpty()) {
             annotations.put(SpecWriter.WORDING, wording.toString());
+        }
+        if (written.equals(shown)) {
+            annotations.merge(UNCHANGED_UPDATES, "1", (count, _) -> Long.toString(Long.parseLong(count) + 1));
         }
         return new Result(after.annotations(annotations), warnings);
     }

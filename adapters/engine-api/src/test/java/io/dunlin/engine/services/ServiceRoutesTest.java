@@ -152,7 +152,9 @@ class ServiceRoutesTest {
         assertThat(before.at("/Endpoint/VirtualIPs/0/Addr").asText()).matches("10\\.[0-9.]+/24");
 
         services.send("web", spec).expect(200);
-        assertThat(services.inspect("web")).isEqualTo(before);
+        JsonNode redeployed = services.inspect("web");
+        assertThat(List.of("Spec", "PreviousSpec", "Endpoint", "UpdateStatus"))
+                .allSatisfy(field -> assertThat(redeployed.path(field)).isEqualTo(before.path(field)));
 
         services.send(
                         "web",
@@ -386,5 +388,23 @@ class ServiceRoutesTest {
             Reply updated = services.api.send("POST", services.updateTarget("web"), spec, bad);
             assertThat(updated.expect(200).text()).contains("X-Registry-Auth").doesNotContain("hunter2");
         }
+    }
+
+    @Test
+    void anUpdateThatChangesNothingAdvancesTheVersionAndKeepsThePreviousSpec() throws IOException {
+        services.create(spec("web", "/Mode/Replicated/Replicas", "0"));
+        ServiceDefinition updated = services.update("web", "Image", "'box:2'");
+        JsonNode before = services.inspect("web");
+        String staleTarget = services.updateTarget("web");
+
+        services.update("web");
+        assertThat(services.update("web").tasks()).isEqualTo(updated.tasks());
+
+        JsonNode after = services.inspect("web");
+        assertThat(after.at("/Version/Index").asLong())
+                .isEqualTo(before.at("/Version/Index").asLong() + 2);
+        assertThat(after.path("Spec")).isEqualTo(before.path("Spec"));
+        assertThat(after.path("PreviousSpec")).isEqualTo(before.path("PreviousSpec"));
+        services.api.post(staleTarget, before.path("Spec")).expect(500);
     }
 }

@@ -15,6 +15,7 @@ import io.dunlin.swarm.TaskRunner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A client of {@code /services}, in a swarm that has the networks front and back, the secret pw and the config cf. */
 final class Services implements AutoCloseable {
@@ -62,8 +63,12 @@ final class Services implements AutoCloseable {
         return definition(answer.path("ID").asText());
     }
 
+    /** Returns a service's definition, without the count of the updates that changed nothing. */
     ServiceDefinition definition(String service) throws IOException {
-        return swarm.service(null, service).definition();
+        ServiceDefinition definition = swarm.service(null, service).definition();
+        var annotations = new TreeMap<>(definition.annotations());
+        annotations.remove("docker.unchanged-updates");
+        return definition.annotations(annotations);
     }
 
     JsonNode inspect(String service) throws IOException {

@@ -24,6 +24,9 @@ public final class ServiceVersions {
     /** Marks a previous definition that an automatic rollback restores as a whole. */
     private static final String IS_AUTOMATIC = "before.isAutomatic";
 
+    /** The annotation in which the Engine API counts updates that change nothing, only to advance the revision. */
+    private static final String UNCHANGED_UPDATES = ServiceEntry.EXTENDED_PREFIX + "annotation.docker.unchanged-updates";
+
     // These keys stand for the parts of a definition that are not settings.
     private static final String PORTS = "entry.ports";
     private static final String HAS_VIP = "entry.hasVip";
@@ -43,8 +46,17 @@ public final class ServiceVersions {
         return definition;
     }
 
-    public static boolean haveSameDefinition(ServiceEntry one, ServiceEntry other) {
+    static boolean haveSameDefinition(ServiceEntry one, ServiceEntry other) {
         return definition(one).equals(definition(other));
+    }
+
+    /** Returns whether the definitions differ in anything that a user has set. */
+    public static boolean differ(ServiceEntry one, ServiceEntry other) {
+        Map<String, String> first = definition(one);
+        Map<String, String> second = definition(other);
+        first.remove(UNCHANGED_UPDATES);
+        second.remove(UNCHANGED_UPDATES);
+        return !first.equals(second);
     }
 
     /**
@@ -54,11 +66,11 @@ public final class ServiceVersions {
      * @param isAutomatic whether an automatic rollback restores the whole definition, or only the task specification
      */
     public static ServiceEntry remember(ServiceEntry before, ServiceEntry after, boolean isAutomatic) {
-        Map<String, String> old = definition(before);
-        Map<String, String> current = definition(after);
-        if (old.equals(current)) {
+        if (!differ(before, after)) {
             return after;
         }
+        Map<String, String> old = definition(before);
+        Map<String, String> current = definition(after);
         var settings = new TreeMap<>(after.settings());
         forget(settings);
         var keys = new TreeSet<>(old.keySet());

@@ -96,7 +96,7 @@ final class StateChanges implements Consumer<ClusterState> {
             if (!updateState(after).isEmpty()) {
                 differences.add("updatestate", updateState(before), updateState(after));
             }
-            if (differences.attributes().isEmpty() && ServiceVersions.haveSameDefinition(before, after)) {
+            if (differences.attributes().isEmpty() && !ServiceVersions.differ(before, after)) {
                 return; // Only the scheduler's bookkeeping has changed.
             }
             // A global service has no replica count, and counts as 0 in a swarm without nodes.
