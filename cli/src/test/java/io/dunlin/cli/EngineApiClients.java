@@ -14,6 +14,7 @@ final class EngineApiClients {
     static final Path NEWEST_CLI = fetched("docker");
     static final Path TRAEFIK = fetched("traefik");
     static final Path PROMETHEUS = fetched("prometheus");
+    static final Path NODE_MODULES = fetched("node_modules");
 
     private EngineApiClients() {}
 
@@ -22,6 +23,16 @@ final class EngineApiClients {
         Path cache =
                 named == null || named.isBlank() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(named);
         return cache.resolve("dunlin/clients").resolve(program);
+    }
+
+    /** Skips the test, with the reason, unless Debian's Python SDK, Node.js and dockerode are installed. */
+    static void assumeLibrariesAvailable() {
+        Assumptions.assumeTrue(
+                Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/docker")), "python3-docker is not installed");
+        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/node")), "nodejs is not installed");
+        Assumptions.assumeTrue(
+                Files.isDirectory(NODE_MODULES.resolve("dockerode")),
+                "dockerode is missing: run adapters/docker/fetch-clients");
     }
 
     /** Skips the test, with the reason, unless this machine can run a {@link DockerHost} and has the given clients. */

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the commands of {@code commands.txt} with Docker's CLI against a real Docker daemon in swarm mode and against a
  * node, and compares their exit codes and output. Every difference must be listed in {@code differences.txt}, and every
  * listed one must occur. The two hosts are on separate networks, so that they can have the same name and address.
+ *
+ * <p>Docker's Python SDK and dockerode are compared in the same way, with {@code library-commands.txt}.
  *
  * <p>The normalized output of each host is written to {@code target/engine-api}.
  */
@@ -47,11 +50,24 @@ class EngineApiDifferentialNamespaceTest {
     void theCliPrintsTheSameAsWithDocker(String client) throws IOException, InterruptedException, ExecutionException {
         Path cli = client.equals("debian") ? EngineApiClients.DEBIAN_CLI : EngineApiClients.NEWEST_CLI;
         EngineApiClients.assumeAvailable(cli);
+        compare(cli, client, "commands.txt", "differences.txt");
+    }
+
+    @Test
+    void clientLibrariesReadTheSameAsWithDocker() throws IOException, InterruptedException, ExecutionException {
+        EngineApiClients.assumeAvailable(EngineApiClients.DEBIAN_CLI);
+        EngineApiClients.assumeLibrariesAvailable();
+        Files.createSymbolicLink(directory.resolve("node_modules"), EngineApiClients.NODE_MODULES);
+        compare(EngineApiClients.DEBIAN_CLI, "libraries", "library-commands.txt", "library-differences.txt");
+    }
+
+    private void compare(Path cli, String client, String commandsFile, String differencesFile)
+            throws IOException, InterruptedException, ExecutionException {
         Files.createSymbolicLink(directory.resolve("docker"), cli);
-        for (String file : List.of("functions.sh", "stack.yml")) {
+        for (String file : List.of("functions.sh", "stack.yml", "sdk.py", "dockerode.js")) {
             Files.writeString(directory.resolve(file), resource(file));
         }
-        List<String> script = resource("commands.txt")
+        List<String> script = resource(commandsFile)
                 .replaceAll(" \\\\\n +", " ")
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -66,7 +82,7 @@ class EngineApiDifferentialNamespaceTest {
             dunlin = ours.get();
         }
 
-        var differences = new EngineApiDifferences(resource("differences.txt"), client);
+        var differences = new EngineApiDifferences(resource(differencesFile), client);
         List<String> commands =
                 script.stream().filter(line -> !line.startsWith(WAIT)).toList();
         for (int i = 0; i < commands.size(); i++) {

@@ -14,8 +14,12 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerSpec;
 import com.github.dockerjava.api.model.EndpointSpec;
 import com.github.dockerjava.api.model.PortConfig;
+import com.github.dockerjava.api.model.Secret;
+import com.github.dockerjava.api.model.SecretSpec;
 import com.github.dockerjava.api.model.Service;
 import com.github.dockerjava.api.model.ServiceSpec;
+import com.github.dockerjava.api.model.SwarmNode;
+import com.github.dockerjava.api.model.SwarmNodeSpec;
 import com.github.dockerjava.api.model.TaskSpec;
 import com.github.dockerjava.api.model.TaskState;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
@@ -282,7 +286,49 @@ class EngineApiToolsNamespaceTest {
 
             client.removeServiceCmd(id).exec();
             assertThatThrownBy(() -> client.inspectServiceCmd(id).exec()).isInstanceOf(NotFoundException.class);
+            dockerJavaManagesTheOtherObjects(client);
         }
+    }
+
+    private static void dockerJavaManagesTheOtherObjects(DockerClient client) {
+        Map<String, String> labels = Map.of("client", "java");
+        String secret = client.createSecretCmd(
+                        new SecretSpec().withName("java").withData("a").withLabels(labels))
+                .exec()
+                .getId();
+        assertThat(client.listSecretsCmd().withLabelFilter(labels).exec())
+                .extracting(Secret::getId)
+                .containsExactly(secret);
+        client.removeSecretCmd(secret).exec();
+
+        String config = client.createConfigCmd()
+                .withName("java")
+                .withData(new byte[1])
+                .exec()
+                .getId();
+        assertThat(client.inspectConfigCmd(config).exec().getSpec().getName()).isEqualTo("java");
+        client.removeConfigCmd(config).exec();
+
+        String network = client.createNetworkCmd()
+                .withName("java")
+                .withDriver("overlay")
+                .withLabels(labels)
+                .exec()
+                .getId();
+        assertThat(client.inspectNetworkCmd().withNetworkId(network).exec().getLabels())
+                .isEqualTo(labels);
+        client.removeNetworkCmd(network).exec();
+
+        SwarmNode node = client.listSwarmNodesCmd().exec().getFirst();
+        SwarmNodeSpec spec = Objects.requireNonNull(node.getSpec()).withLabels(labels);
+        client.updateSwarmNodeCmd()
+                .withSwarmNodeId(node.getId())
+                .withVersion(Objects.requireNonNull(node.getVersion()).getIndex())
+                .withSwarmNodeSpec(spec)
+                .exec();
+        assertThat(client.listSwarmNodesCmd().exec())
+                .extracting(SwarmNode::getSpec)
+                .contains(spec);
     }
 
     private static ServiceSpec greeter(String greeting) {
