@@ -55,7 +55,7 @@ final class Roster {
         this.table = table;
         this.broadcasts = broadcasts;
         this.health = health;
-        this.suspicions = new Suspicions(clock, config.profile(), pauses, this::expired);
+        this.suspicions = new Suspicions(clock, config.profile(), pauses, routing::isHeardOutsideGossip, this::expired);
         this.drops = drops;
         this.observer = observer;
         this.conflicts = conflicts;

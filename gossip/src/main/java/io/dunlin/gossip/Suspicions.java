@@ -4,24 +4,33 @@ import io.dunlin.gossip.transport.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Tracks the {@link Suspicion} and the suspicion timer for each suspect member. */
 final class Suspicions {
     private final Clock clock;
     private final Profile profile;
     private final PauseDetector pauses;
+    private final Predicate<String> isPostponed;
     private final Consumer<String> expired;
     private final Map<String, Running> byName = new HashMap<>();
 
     /**
      * Creates an empty set of suspicions.
      *
+     * @param isPostponed tests whether a member whose time is up stays suspect for another probe interval
      * @param expired receives the name of each member whose suspicion was not refuted in time
      */
-    Suspicions(Clock clock, Profile profile, PauseDetector pauses, Consumer<String> expired) {
+    Suspicions(
+            Clock clock,
+            Profile profile,
+            PauseDetector pauses,
+            Predicate<String> isPostponed,
+            Consumer<String> expired) {
         this.clock = clock;
         this.profile = profile;
         this.pauses = pauses;
+        this.isPostponed = isPostponed;
         this.expired = expired;
     }
 
@@ -70,9 +79,8 @@ final class Suspicions {
     }
 
     private void fire(String name, Running running) {
-        if (pauses.wasPaused(running.dueNanos)) {
-            // The local process was paused, so a refutation may still be unread in the socket buffer. Extend the
-            // deadline.
+        // If the local process was paused, a refutation may still be unread in the socket buffer.
+        if (pauses.wasPaused(running.dueNanos) || isPostponed.test(name)) {
             arm(name, running, clock.nanoTime() + profile.probeInterval().toNanos());
             return;
         }

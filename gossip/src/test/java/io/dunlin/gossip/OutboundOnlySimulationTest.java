@@ -92,6 +92,35 @@ class OutboundOnlySimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void membersWithAPunchedPathOutliveTheLastReachableMember(long seed) {
+        RoutedCluster cluster = ordinaryCluster(seed, 1);
+        Node a = cluster.behindNat(10, 1);
+        Node b = cluster.behindNat(11, 1);
+        cluster.converge(ofSeconds(40));
+        a.punchedPeers.addAll(List.of("n1", b.name));
+        b.punchedPeers.addAll(List.of("n1", a.name));
+
+        if (seed % 2 == 0) {
+            cluster.node(1).powerOff();
+        } else {
+            cluster.node(1).kill();
+        }
+        cluster.run(ofSeconds(120));
+        assertThat(cluster.declaredDead).containsExactly("n1");
+
+        cluster.ordinary(1);
+        cluster.converge(ofSeconds(60));
+        cluster.assertAllTalk();
+        assertThat(cluster.declaredDead).containsExactly("n1");
+
+        cluster.node(1).powerOff();
+        b.powerOff();
+        a.punchedPeers.clear();
+        cluster.await("the failure", ofSeconds(60), () -> cluster.declaredDead.contains(b.name));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void nobodyElseIsSuspectedWhenAHomeNodeDiesAndItIsReplaced(long seed) {
         RoutedCluster cluster = ordinaryCluster(seed, 4);
         List<Node> behindNat = List.of(withTwoHomes(cluster, 10, 1), withTwoHomes(cluster, 11, 1));

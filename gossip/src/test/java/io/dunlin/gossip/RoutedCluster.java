@@ -261,6 +261,7 @@ final class RoutedCluster {
         final Bytes row = Bytes.utf8("started at " + time.now());
         final List<String> received = new ArrayList<>();
         final Set<String> linkedPeers = new HashSet<>();
+        final Set<String> punchedPeers = new HashSet<>();
         final Set<InetSocketAddress> destinations = new HashSet<>();
         final KeyRing ring = KeyRing.of(new byte[16]);
         Protocol.@Nullable JoinResult joined;
@@ -317,6 +318,11 @@ final class RoutedCluster {
         @Nullable
         Member member(Node other) {
             return protocol.membership().member(other.name);
+        }
+
+        @Override
+        public boolean hasPunchedPath(String member) {
+            return punchedPeers.contains(member);
         }
 
         boolean knows(Node other) {

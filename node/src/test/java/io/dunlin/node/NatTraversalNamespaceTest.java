@@ -171,6 +171,39 @@ class NatTraversalNamespaceTest {
     }
 
     @Test
+    void aPeerOnAPunchedPathFailsOnlyOnceThatPathDoes() throws IOException {
+        lab.router(1, Router.KEEPS_PORTS);
+        lab.router(2, Router.KEEPS_PORTS);
+        lab.router(3, Router.SYMMETRIC);
+        lab.start("a", SEED);
+        lab.start("laptop", lab.behind("laptop", 1, 2));
+        lab.start("far", lab.behind("far", 2, 2));
+        lab.start("relayed", lab.behind("relayed", 3, 2));
+        lab.awaitCluster();
+        awaitPath("laptop", "far", Kind.PUNCHED, "192.168.39.102");
+
+        lab.lab().ip("a", "link", "set", "u0", "down");
+        Await.await(
+                lab::describe,
+                () -> state("a") == PeerStatus.State.FAILED
+                        && state("relayed") == PeerStatus.State.FAILED
+                        && state("far") != PeerStatus.State.ALIVE);
+        assertThat(state("far")).isEqualTo(PeerStatus.State.SUSPECT);
+        exchange(lab.connect("laptop", "far", ENCRYPTED));
+
+        lab.lab().ip("r2", "link", "set", "u0", "down");
+        Await.await(lab::describe, () -> state("far") == PeerStatus.State.FAILED);
+    }
+
+    private PeerStatus.State state(String peer) {
+        return lab.node("laptop").peers().all().stream()
+                .filter(each -> each.name().equals(peer))
+                .findFirst()
+                .orElseThrow()
+                .state();
+    }
+
+    @Test
     void ordinaryNodesThatCannotReachEachOtherUseAThirdUntilTheyCan() throws Exception {
         lab.publicHost("b", "192.168.39.2/24");
         lab.publicHost("c", "192.168.39.3/24");

@@ -20,6 +20,11 @@ public interface ProtocolHooks {
     /** Called when a member has not responded directly to a probe, whether or not it responded through others. */
     default void probeMissed(String member) {}
 
+    /** Returns whether a suspect member must not be declared dead yet. It is asked again after each probe interval. */
+    default boolean isHeardOutsideGossip(String member) {
+        return false;
+    }
+
     /**
      * Decides how to join through a seed, or through a member that has failed. Exactly one callback runs, now or later.
      *

@@ -162,6 +162,16 @@ public final class Router implements Routing, Transport, ProtocolHooks {
         checkRoute(member);
     }
 
+    /** Gossip between two outbound-only members depends on others, so its silence may only mean that those have failed. */
+    @Override
+    public boolean isHeardOutsideGossip(String member) {
+        Peer peer = directory.named(member);
+        return directory.isOutboundOnly()
+                && peer != null
+                && peer.isOutboundOnly()
+                && options.host().hasPunchedPath(member);
+    }
+
     @Override
     public void beforeJoin(InetSocketAddress seed, Consumer<InetSocketAddress> proceed, Consumer<String> fail) {
         running().admission().admit(seed, proceed, fail);

@@ -79,6 +79,14 @@ public interface Routing {
         /** Called when the result of {@link #homesOf}, {@link #supports} or {@link #relays} changes for any member. */
         default void homesChanged() {}
 
+        /**
+         * Returns whether an outbound-only member responds on a path that involves no other member, and keeps that
+         * path probed. Called only while this member is outbound-only too, and suspects the other.
+         */
+        default boolean hasPunchedPath(String member) {
+            return false;
+        }
+
         /** Called when a link becomes the one for its peer. The previous one, if any, has been reported as down. */
         default void linkUp(Link link) {}
 

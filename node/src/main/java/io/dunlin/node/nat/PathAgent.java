@@ -243,6 +243,16 @@ public final class PathAgent {
         return paths.get(peer);
     }
 
+    /** Returns whether a peer has a punched path that has not fallen silent, and probes it as if it were in use. */
+    boolean holdPunchedPath(String peer) {
+        PathSnapshot path = paths.get(peer);
+        if (path == null || path.status().kind() != PathStatus.Kind.PUNCHED || path.isSilent()) {
+            return false;
+        }
+        agent.execute(() -> markActive(StandInAddress.of(peer).low()));
+        return true;
+    }
+
     public IpAddress localAddress() {
         return sockets.current();
     }
@@ -283,9 +293,13 @@ public final class PathAgent {
 
     private void drainActive() {
         for (long id : dataPaths.paths().drainActive()) {
-            finder.active(id, now());
-            Optional.ofNullable(names.get(id)).flatMap(finder::path).ifPresent(silentPaths::onActive);
+            markActive(id);
         }
+    }
+
+    private void markActive(long id) {
+        finder.active(id, now());
+        Optional.ofNullable(names.get(id)).flatMap(finder::path).ifPresent(silentPaths::onActive);
     }
 
     private Duration pollInterval() {

@@ -97,6 +97,11 @@ public final class RoutingHost implements Routing.Host, ControlListener {
     }
 
     @Override
+    public boolean hasPunchedPath(String member) {
+        return agent != null && agent.holdPunchedPath(member);
+    }
+
+    @Override
     public void linkUp(Link link) {
         if (agent != null) {
             var open = new OpenLink(link, StandInAddress.of(link.peer()).low());
