@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the {@link PathAgent} publishes about one peer.
  *
  * @param answeredNanos the time of the peer's latest answer on any path but the direct one, on the monotonic clock
- * @param isSilent whether the path is in use and has not answered for several seconds, with no other to replace it
+ * @param isSilent whether the path is in use and has not answered for several seconds, or carries no data, with no
+ *     other to replace it
  */
 public record PathSnapshot(PathStatus status, OptionalLong answeredNanos, boolean isSilent) {
     /** Returns the successor of a snapshot. A path that has had no answer yet keeps the time of the previous one. */
@@ -18,7 +19,7 @@ public record PathSnapshot(PathStatus status, OptionalLong answeredNanos, boolea
             PathFinder.Report path, PathStatus status, boolean isSilent, @Nullable PathSnapshot previous) {
         OptionalLong earlier = previous == null ? OptionalLong.empty() : previous.answeredNanos();
         OptionalLong answered = path.roundTrip() == null ? earlier : OptionalLong.of(path.answeredNanos());
-        return new PathSnapshot(status, answered, isSilent);
+        return new PathSnapshot(status, answered, isSilent || path.isNarrow());
     }
 
     /** Returns the state of the path in use, given that of the direct path. */

@@ -114,6 +114,11 @@ final class PeerPaths {
             this.sizes = new SizeSearch(interfaceMtu);
         }
 
+        /** Returns the state for the workloads' packets, which are larger than a probe. */
+        State stateForData() {
+            return sizes.isNarrow() ? State.BLOCKED : state;
+        }
+
         boolean isDue(long nowNanos) {
             return peer.discriminator != 0 && nowNanos - dueNanos >= 0;
         }
@@ -307,7 +312,7 @@ final class PeerPaths {
     /** Returns the names of the peers that have stopped responding, including those not yet reported as blocked. */
     Set<String> silent() {
         return paths.values().stream()
-                .filter(path -> path.state == State.BLOCKED || path.lost >= LOSSES_BEFORE_SEARCH)
+                .filter(path -> path.stateForData() == State.BLOCKED || path.lost >= LOSSES_BEFORE_SEARCH)
                 .map(path -> path.peer.name)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -353,7 +358,8 @@ final class PeerPaths {
     /** Returns a snapshot of the data-path reachability of all peers, including departed ones, keyed by peer name. */
     Map<String, PeerPath> all() {
         var all = new HashMap<>(departed);
-        paths.forEach((name, path) -> all.put(name, new PeerPath(path.peer.vtep, path.state, path.lastContact)));
+        paths.forEach(
+                (name, path) -> all.put(name, new PeerPath(path.peer.vtep, path.stateForData(), path.lastContact)));
         return Map.copyOf(all);
     }
 }

@@ -25,6 +25,9 @@ final class SizeSearch {
      */
     static final Duration RAISE_INTERVAL = Duration.ofMinutes(10);
 
+    /** The number of consecutive searches without any answer after which the path is taken to carry no data. */
+    private static final int MAX_EMPTY_SEARCHES = 2;
+
     /** While the path MTU is stable, a padded probe is sent only once in this many probe rounds. */
     private static final int PADDED_PROBE_PERIOD = 3;
 
@@ -50,6 +53,7 @@ final class SizeSearch {
     private int answered;
     private int lost;
     private int rounds;
+    private int emptySearches;
     private boolean isSearching;
     private long searchedNanos;
 
@@ -94,8 +98,10 @@ final class SizeSearch {
             isSearching = false;
             searchedNanos = nowNanos;
             lost = 0;
+            emptySearches = answered == 0 ? Math.min(emptySearches + 1, MAX_EMPTY_SEARCHES) : 0;
             known = answered == 0 ? known : Integer.numberOfTrailingZeros(answered);
         } else if ((answered & probed) != 0) {
+            emptySearches = 0;
             lost = 0;
         } else {
             lost++;
@@ -113,6 +119,11 @@ final class SizeSearch {
      */
     boolean isUndecided() {
         return probed != 0 && (isSearching || answered == 0);
+    }
+
+    /** Returns whether the path answers unpadded probes, but drops even the smallest candidate MTU. */
+    boolean isNarrow() {
+        return emptySearches == MAX_EMPTY_SEARCHES;
     }
 
     int size(int index) {

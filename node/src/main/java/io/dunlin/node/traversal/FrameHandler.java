@@ -103,6 +103,15 @@ final class FrameHandler {
         } else if (state.path instanceof Path.Udp && !pair.peer.outboundOnly()) {
             observe(state, pong, now);
         }
+        if (probe.size() > 0) {
+            state.minimalPings = 0;
+            pair.presumesNarrow &= !(state.path instanceof Path.Udp);
+        } else if (state.isNarrow()) {
+            pinger.padded(pair, state, MtuSearch.MIN_PAYLOAD, now); // The path is avoided until this is answered.
+            if (relay != null && pair.current != null && pair.current.isNarrow()) {
+                relay.use(now); // The fault may be on the hop to the relay, which is measured only while it is in use.
+            }
+        }
         if (state == pair.current) {
             measureMtu(pair, state, probe.size(), now);
             requests.answered(pair, probe.sentNanos());
@@ -127,8 +136,15 @@ final class FrameHandler {
         if (answeredSize > 0) {
             pair.mtu.answered(answeredSize);
         } else if (now < pair.usedUntil) {
+            boolean wasNarrow = current.isNarrow();
             for (int size : pair.mtu.nextVolley(now)) {
                 pinger.padded(pair, current, size, now);
+            }
+            if (current.isNarrow() && !wasNarrow) {
+                pair.presumesNarrow = true;
+                pair.paths.values().forEach(PathState::presumeNarrow);
+                pair.surveys = 0;
+                pair.nextSurvey = now;
             }
         }
     }

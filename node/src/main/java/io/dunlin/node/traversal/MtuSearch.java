@@ -11,6 +11,9 @@ final class MtuSearch {
     /** The MTUs that are common with jumbo frames, PPPoE, tunnels and cloud networks, and a few fallbacks. */
     private static final int[] COMMON_MTUS = {8950, 1500, 1492, 1460, 1450, 1420, 1400, 1380, 1340, 1280, 1200, 576};
 
+    /** The UDP payload of the smallest MTU that is tested, over IPv4. */
+    static final int MIN_PAYLOAD = 576 - 28;
+
     /** The number of volleys that test only the ceiling. */
     private static final int OPTIMISTIC_VOLLEYS = 2;
 

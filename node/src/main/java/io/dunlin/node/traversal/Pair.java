@@ -46,6 +46,12 @@ final class Pair {
 
     boolean isBlocked;
 
+    /**
+     * Whether a path was {@linkplain PathState#isNarrow narrow}, and no UDP path has carried data since. The others then
+     * probably cross the same filter, and each new NAT mapping would interrupt the traffic again if it were trusted.
+     */
+    boolean presumesNarrow;
+
     /** The selected path. For a direct pair that is not blocked, it only serves {@link PathFinder#ping}. */
     @Nullable
     PathState current;
@@ -143,6 +149,9 @@ final class Pair {
                         .ifPresent(old -> paths.remove(old.path));
             }
             state = new PathState(path);
+            if (presumesNarrow) {
+                state.presumeNarrow();
+            }
             paths.put(path, state);
         }
         return state;

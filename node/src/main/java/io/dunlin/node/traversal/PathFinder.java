@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link HolePunch} pings the peer's candidates. {@link FrameHandler} answers pings and verifies their sources.
  *   <li>{@link PathSelector} moves the pair to a better path once that has answered, and {@link MtuSearch} measures it.
  *   <li>If the path falls silent while another answers, the pair fails over and the search starts again.
+ *       It also leaves a path that answers only small pings, until that path answers a larger one.
  *   <li>Without traffic the pings stop, and a punched path expires.
  * </ol>
  *
@@ -65,6 +66,7 @@ public final class PathFinder {
      * @param roundTrip the latest round-trip time, or null if no ping has been answered on this path
      * @param sinceNanos the time at which the path was selected
      * @param answeredNanos the time of the latest answer on this path; {@code sinceNanos} if there is no round trip
+     * @param isNarrow whether the path answers pings but carries no data, and no other has replaced it
      */
     public record Report(
             String peer,
@@ -73,7 +75,8 @@ public final class PathFinder {
             NextHop.@Nullable Udp address,
             @Nullable Duration roundTrip,
             long sinceNanos,
-            long answeredNanos) {}
+            long answeredNanos,
+            boolean isNarrow) {}
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long LONGEST_SLEEP = 60_000;
@@ -375,7 +378,8 @@ public final class PathFinder {
                 route.hop() instanceof NextHop.Udp address ? address : null,
                 answered == null ? null : Duration.ofNanos(answered.roundTripNanos),
                 originNanos + pair.routeSince * NANOS_PER_MILLI,
-                originNanos + (answered == null ? pair.routeSince : answered.lastAnswer) * NANOS_PER_MILLI));
+                originNanos + (answered == null ? pair.routeSince : answered.lastAnswer) * NANOS_PER_MILLI,
+                answered != null && answered.isNarrow()));
     }
 
     public NatReport nat() {

@@ -24,6 +24,7 @@ final class PathSelector {
     private static final int SECOND_RELAY_PENALTY = 5;
     private static final int LINK = 30;
     private static final int LINK_HOP_PENALTY = 20;
+    private static final int NARROW_PENALTY = 100;
 
     /** The time for which an answer is evidence that a path works. */
     static final long FRESH = 1000;
@@ -192,6 +193,10 @@ final class PathSelector {
     }
 
     private int cost(Pair pair, PathState state) {
+        return costOfKind(pair, state) + (state.isNarrow() ? NARROW_PENALTY : 0);
+    }
+
+    private int costOfKind(Pair pair, PathState state) {
         return switch (state.path) {
             case Path.Udp(var address) when address.equals(pair.nominated) -> NOMINATED;
             case Path.Udp(var address) ->

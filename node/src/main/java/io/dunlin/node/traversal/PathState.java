@@ -13,6 +13,9 @@ final class PathState {
     /** The delay of an answer, beyond that of one retry, which a single lost ping does not explain. */
     private static final long LATE = 90;
 
+    /** The number of minimal padded pings after which a path is narrow. The last may still be on its way. */
+    private static final int NARROW_PINGS = 5;
+
     final Path path;
 
     long lastSent = Alarm.NEVER;
@@ -47,6 +50,9 @@ final class PathState {
     /** This node's address, as the peer sees it on this path. */
     NextHop.@Nullable Udp observed;
 
+    /** The number of pings of {@link MtuSearch#MIN_PAYLOAD} bytes or less since a padded ping was last answered. */
+    int minimalPings;
+
     /** One bit for each of the last 32 answers, which is set if that answer took several retries. */
     private int lateAnswers;
 
@@ -56,6 +62,18 @@ final class PathState {
 
     boolean isVerified() {
         return lastAnswer != Alarm.NEVER;
+    }
+
+    /** Returns whether the path answers pings but drops every packet of a useful size, as behind some filters. */
+    boolean isNarrow() {
+        return minimalPings >= NARROW_PINGS;
+    }
+
+    /** Makes the path count as narrow until it has answered a padded ping. A link carries packets of any size. */
+    void presumeNarrow() {
+        if (!(path instanceof Path.Link)) {
+            minimalPings = NARROW_PINGS;
+        }
     }
 
     /** Returns the time after which an answer is overdue. */

@@ -86,8 +86,8 @@ final class Pinger {
 
     /** Sends a ping that fills a UDP payload of the given size, unless the node's rate limit is reached. */
     void padded(Pair pair, PathState state, int size, long now) {
-        if (probes.take(now)) {
-            send(pair, state, size, 0, now);
+        if (probes.take(now) && send(pair, state, size, 0, now) && size <= MtuSearch.MIN_PAYLOAD && !state.isNarrow()) {
+            state.minimalPings++;
         }
     }
 

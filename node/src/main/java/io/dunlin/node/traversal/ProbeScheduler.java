@@ -10,7 +10,7 @@ import java.util.List;
  *   <li>A pair that is in use sends a heartbeat on its current path, and searches for a UDP path. While it depends on a
  *       link or on two relays, it surveys the other relays at growing intervals.
  *   <li>When a heartbeat is overdue, the pair pings the current path and all relays in quick succession. If nothing
- *       answers, it asks for a link.
+ *       answers, it asks for a link. So does a pair whose path {@linkplain PathState#isNarrow carries no data}.
  *   <li>A pair whose peer is needed as a relay does the same, but only on paths without a relay.
  *   <li>An idle pair sends nothing, except for the keepalives to a home node.
  * </ul>
@@ -107,6 +107,9 @@ final class ProbeScheduler {
         }
         if (isInUse) {
             survey(pair, now);
+            if (pair.current != null && pair.current.isNarrow()) {
+                requestLink(pair, now);
+            }
         }
         sendTries(pair, now);
         if (isInUse || (isNeeded && pair.address() != null)) {

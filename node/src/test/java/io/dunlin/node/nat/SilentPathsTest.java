@@ -15,7 +15,7 @@ class SilentPathsTest {
     private final SilentPaths paths = new SilentPaths((_, _, result) -> pings.add(result), () -> now);
 
     private static Report answeredAt(Kind kind, long nanos) {
-        return new Report("b", kind, null, null, null, 0, nanos);
+        return new Report("b", kind, null, null, null, 0, nanos, false);
     }
 
     @Test

@@ -220,4 +220,29 @@ class PeerPathsTest {
                 .as("the response to a repeated probe is not timed")
                 .containsOnlyKeys("c");
     }
+
+    @Test
+    void aPathThatPassesOnlyUnpaddedProbesIsBlockedUntilItPassesData() {
+        var sized = new PeerPaths(TIMEOUT, 1500, new Random(1));
+        sized.updatePeers(List.of(B), now());
+
+        passWithMtu(sized, 500, 60);
+        assertThat(sized.silent()).containsExactly("b");
+        assertThat(sized.all().values()).extracting(PeerPath::state).containsExactly(PeerPath.State.BLOCKED);
+
+        passWithMtu(sized, 576, 60);
+        assertThat(sized.silent()).isEmpty();
+        assertThat(sized.all().values()).extracting(PeerPath::state).containsExactly(PeerPath.State.OPEN);
+    }
+
+    private void passWithMtu(PeerPaths sized, int mtu, int howLong) {
+        for (int i = 0; i < howLong; i++) {
+            seconds++;
+            for (ProbeStage.Probe probe : sized.due(now(), _ -> true)) {
+                if (probe.size() <= mtu) {
+                    sized.onResponse(probe.to(), probe.number(), now(), Instant.ofEpochSecond(seconds));
+                }
+            }
+        }
+    }
 }

@@ -281,6 +281,39 @@ class PathScenarioTest {
     }
 
     @Test
+    void pathsThatPassPingsButNoDataAreLeftUntilTheyRecover() {
+        withSeeds(net -> {
+            net.mtu = 500;
+            var sites = new Sites(net, net.random.nextBoolean() ? PORT_RESTRICTED : SYMMETRIC);
+            var talk = new Conversation(net, sites.a, sites.b);
+            net.pass(30_000);
+            talk.assertBothUse(Kind.RELAYED);
+            for (PathFinder.Report path : List.of(sites.a.pathTo(sites.b), sites.b.pathTo(sites.a))) {
+                assertThat(path.address()).as("the first hop is a link").isNull();
+                assertThat(path.isNarrow()).isFalse();
+            }
+            talk.assertStableFor(130_000);
+
+            net.mtu = 1500;
+            net.pass(130_000);
+            assertThat(sites.a.pathTo(sites.b).address()).isNotNull();
+            assertThat(sites.b.pathTo(sites.a).address()).isNotNull();
+        });
+    }
+
+    @Test
+    void aNodeUsesItsLinkIfUdpPassesNoData() {
+        withSeeds(net -> {
+            net.mtu = 500;
+            var sites = new Sites(net, PORT_RESTRICTED);
+            var talk = new Conversation(net, sites.a, sites.m0);
+            net.pass(10_000);
+            talk.assertBothUse(Kind.LINK);
+            talk.assertStableFor(130_000);
+        });
+    }
+
+    @Test
     void anIdleClusterSendsOnlyKeepalivesToHomeNodes() {
         withSeeds(net -> {
             var sites = new Sites(net, PORT_RESTRICTED);
