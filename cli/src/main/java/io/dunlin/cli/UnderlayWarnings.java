@@ -24,7 +24,9 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
         var nodes = new LinkedHashMap<String, IpAddress>();
         IpAddress own = address(status.dataPath());
         nodes.put(status.node(), own);
-        status.peers().forEach(peer -> nodes.put(peer.name(), address(peer.dataPath())));
+        status.peers().stream()
+                .filter(peer -> !peer.dataPath().isEmpty()) // An outbound-only node has no address.
+                .forEach(peer -> nodes.put(peer.name(), address(peer.dataPath())));
         NetworkInterface device = NetworkInterface.getByInetAddress(own.toInetAddress());
         return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU());
     }

@@ -200,8 +200,8 @@ public final class TemporaryNode implements ForwardingNode {
             }
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
-                    errors.accept("data path traffic is blocked between this host and node " + peer.name() + " at "
-                            + peer.path().vtep() + ": allow " + ports(peer) + " in both directions");
+                    errors.accept(
+                            "data path traffic is blocked between this host and node " + peer.name() + remedy(peer));
                 }
             }
             for (Problem problem : problemsOfRejectedPeers()) {
@@ -220,6 +220,12 @@ public final class TemporaryNode implements ForwardingNode {
         return problems.stream()
                 .filter(problem -> problem.kind().equals(Problem.NODE) && !listed.contains(problem.subject()))
                 .toList();
+    }
+
+    private String remedy(PeerStatus peer) {
+        return node.peers().isOutboundOnly(peer.name())
+                ? ", which is behind NAT or a firewall: turn on relaying on a member that both reach"
+                : " at " + peer.path().vtep() + ": allow " + ports(peer) + " in both directions";
     }
 
     private String ports(PeerStatus peer) {
