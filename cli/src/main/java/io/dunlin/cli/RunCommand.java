@@ -140,6 +140,7 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "PATH|true|false",
             description =
                     "Serve Docker's Engine API on the socket PATH, on the default socket, or not at all, overriding the configuration file."
+                            + " With [PATH,]group=NAME, the members of that group can use the socket too."
                             + " Default: $${XDG_RUNTIME_DIR:-/run}/dunlin/engine/docker.sock, unless another node has it.")
     private @Nullable String engineApi;
 
