@@ -108,12 +108,14 @@ final class Watches {
         return watch.response();
     }
 
-    /** Counts a poll and cancels the node's previous one. Returns false if the node is unknown. */
+    /** Counts a poll and completes the node's previous one. Returns false if the node is unknown. */
     private boolean beginPoll(ClusterState state, String node) {
         pollCounts.merge(node, 1L, Long::sum);
         Watch before = waiting.remove(node);
         if (before != null) {
-            before.response().cancel(false); // The poll has timed out, or its connection broke.
+            // Unless that poll has timed out or lost its connection, the node has a clone. An error would send the
+            // other process to another manager, and the CloneDetector must see both. Its verdict ends their exchange.
+            before.response().complete(before.known());
             views.remove(node);
         }
         return state.node(node).isPresent();

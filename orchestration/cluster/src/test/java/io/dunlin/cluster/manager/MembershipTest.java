@@ -196,9 +196,7 @@ class MembershipTest {
         assertThat(networks).hasSize(10);
     }
 
-    @Test
-    void aClonedNodeIsDetected() throws Exception {
-        Membership worker = join("w", 2, Role.WORKER);
+    private void copyDiskOf(Membership worker) throws IOException {
         await(() -> worker.assignments().isPresent());
         Path copy = Files.createDirectories(directory.resolve("copy").resolve("node"));
         try (var files = Files.newDirectoryStream(directory.resolve("w").resolve("node"))) {
@@ -206,6 +204,22 @@ class MembershipTest {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
         }
+    }
+
+    @Test
+    void aCloneIsDetectedAmongSeveralManagers() throws Exception {
+        Membership manager = join("second", 4, Role.MANAGER);
+        await(() -> voting(manager) == 2);
+        Membership worker = join("w", 2, Role.WORKER);
+        copyDiskOf(worker);
+        Membership clone = resume("copy", 3);
+        await(() -> clone.isClone() || worker.isClone());
+    }
+
+    @Test
+    void aClonedNodeIsDetected() throws Exception {
+        Membership worker = join("w", 2, Role.WORKER);
+        copyDiskOf(worker);
         Membership second = resume("copy", 3);
         await(() -> second.problem().contains("is running twice"));
         await(() -> worker.problem().isEmpty());

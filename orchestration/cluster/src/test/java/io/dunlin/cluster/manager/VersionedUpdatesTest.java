@@ -162,7 +162,7 @@ class VersionedUpdatesTest {
                 .join()
                 .version();
         assertThat(watches.nextUpdate(state, "w0", version, true)).isNotDone();
-        assertThat(watches.nextUpdate(state, "w0", version + 1, true))
+        assertThat(watches.nextUpdate(state, "w0", version - 1, true))
                 .isCompletedWithValueMatching(update -> update.base().isEmpty());
     }
 

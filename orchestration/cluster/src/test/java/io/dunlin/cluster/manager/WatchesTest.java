@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -101,5 +102,19 @@ class WatchesTest {
         assertThat(notified()).isEmpty();
         ask(new Command.ScheduleKeys(7));
         assertThat(notified()).as("keys concern all").hasSize(NODES);
+    }
+
+    @Test
+    void aDisplacedPollSucceedsSoThatItsSenderStaysWithThisManager() {
+        ask(new Command.InitSwarm(
+                "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
+        VersionedUpdate first =
+                watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION, true).join();
+        CompletableFuture<VersionedUpdate> displaced = watches.nextUpdate(state, "m", first.version(), true);
+        assertThat(displaced).isNotDone();
+
+        var _ = watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION, true);
+        assertThat(VersionedUpdate.apply(displaced.join().toBytes(), Optional.of(first.assignments())))
+                .matches(first.assignments()::isSameAs);
     }
 }
