@@ -140,7 +140,7 @@ public final class Manager implements ClusterStore, Closeable {
                 new Registrar(roots, consensus, this, setup.book(), host),
                 identity,
                 watches,
-                new CloneDetector(),
+                new CloneDetector(host.nanoClock()),
                 liveness,
                 queries,
                 secrets,

@@ -17,8 +17,11 @@ final class ManagerContact {
      */
     private static final String UNKNOWN = " is no part of this swarm";
 
-    /** Part of the error message for a clone. Released managers send this string, so it must not change. */
-    static final String CLONE = " is running twice, and this process is the clone";
+    /**
+     * Part of the error message for a clone, which must not change. Managers up to version 0.3.0 may blame the
+     * original. Their message ends differently, so a node only reports it, and keeps its tasks.
+     */
+    static final String CLONE = " is running twice, and this process is the clone: it started later";
 
     /** How long the managers need to expose a clone: its polls must alternate with the original's a few times. */
     static final Duration PROBATION = Duration.ofSeconds(2);

@@ -191,7 +191,8 @@ final class RpcHandler implements RpcServer.Handler {
             long incarnation,
             boolean wantsAllocations,
             OptionalLong version,
-            boolean wantsGrants) {
+            boolean wantsGrants,
+            long uptimeNanos) {
         static Poll read(ByteReader in) {
             return new Poll(
                     in.int64(),
@@ -199,7 +200,8 @@ final class RpcHandler implements RpcServer.Handler {
                     in.int64(),
                     !in.isAtEnd() && in.bool(),
                     in.isAtEnd() ? OptionalLong.empty() : OptionalLong.of(in.int64()),
-                    !in.isAtEnd() && in.bool());
+                    !in.isAtEnd() && in.bool(),
+                    in.isAtEnd() ? 0 : in.int64());
         }
     }
 
@@ -211,9 +213,10 @@ final class RpcHandler implements RpcServer.Handler {
             // The managers were restored from a backup taken before this node joined.
             throw new RejectedException("node " + node + " is no part of this swarm");
         }
-        if (components.store.read(state -> components.clones.isClone(state, node, poll.incarnation()))) {
+        if (components.store.read(
+                state -> components.clones.isClone(state, node, poll.incarnation(), poll.uptimeNanos()))) {
             throw new RejectedException("node " + node + ManagerContact.CLONE
-                    + ": it uses a copy of the node's state. Stop it, remove its state directory, and join again");
+                    + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");

@@ -55,6 +55,9 @@ public final class Worker implements Closeable {
     /** A random number that lets managers distinguish this process from a clone running with a copy of its files. */
     private final long incarnation;
 
+    /** When this worker started, on the monotonic clock. Of two processes, the younger one is the clone. */
+    private final long startedAt;
+
     private final Session session;
     private final Thread poller;
     private volatile Optional<Assignments> assignments;
@@ -91,6 +94,7 @@ public final class Worker implements Closeable {
         this.contact = new ManagerContact(
                 setup.host(), assignments.filter(Worker::isWorkerWithTasks).isPresent());
         this.incarnation = setup.host().random().nextLong();
+        this.startedAt = setup.host().nanoClock().getAsLong();
         this.assignments = assignments;
         this.session = new Session(
                 node(),
@@ -324,7 +328,7 @@ public final class Worker implements Closeable {
     // ------------------------------------------------------------------ polling the managers
 
     private void pollLoop() {
-        // If a clone kept polling, the managers would take the original for the clone after its next restart.
+        // If a clone kept polling, a manager that has not exposed it would blame the original after its next restart.
         while (!Thread.currentThread().isInterrupted() && !contact.isClone()) {
             try {
                 boolean isCertified = renewIfDue();
@@ -382,7 +386,8 @@ public final class Worker implements Closeable {
                 .int64(incarnation)
                 .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag and the version.
                 .int64(knownVersion)
-                .bool(true) // Requests grants. Managers of version 0.3.0 ignore this flag.
+                .bool(true) // Requests grants. Managers of version 0.3.0 ignore this flag and the uptime.
+                .int64(setup.host().nanoClock().getAsLong() - startedAt)
                 .toBytes();
     }
 

@@ -37,8 +37,15 @@ class ManagerContactTest {
     }
 
     @Test
-    void aCloneRecognizesTheMessageOfAReleasedManager() {
+    void theVerdictOfAReleasedManagerIsOnlyReported() {
         contact.onRejected(new RejectedException("node n is running twice, and this process is the clone: it uses"));
+        assertThat(contact.isClone()).isFalse();
+        assertThat(contact.problem()).contains("is running twice");
+    }
+
+    @Test
+    void theVerdictOutlastsTheProbation() {
+        contact.onRejected(new RejectedException("node n" + ManagerContact.CLONE));
         now += ManagerContact.GRACE.toNanos();
         assertThat(contact.isClone()).isTrue();
         assertThat(contact.mayBeClone()).isTrue();

@@ -213,7 +213,20 @@ class MembershipTest {
         Membership worker = join("w", 2, Role.WORKER);
         copyDiskOf(worker);
         Membership clone = resume("copy", 3);
-        await(() -> clone.isClone() || worker.isClone());
+        await(clone::isClone);
+        assertThat(worker.isClone()).isFalse();
+    }
+
+    @Test
+    void aCloneThatRestartsIsStillTheClone() throws Exception {
+        Membership worker = join("w", 2, Role.WORKER);
+        copyDiskOf(worker);
+        for (int i = 0; i < 2; i++) {
+            Membership clone = resume("copy", 3);
+            await(() -> clone.isClone() || worker.isClone());
+            assertThat(worker.isClone()).isFalse();
+            clone.close();
+        }
     }
 
     @Test
