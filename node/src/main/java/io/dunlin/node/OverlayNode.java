@@ -357,7 +357,15 @@ public final class OverlayNode implements AutoCloseable {
             });
         } catch (RuntimeException e) {
             created.reversed().forEach(OverlayNetwork::abandon);
-            specs.forEach(spec -> authority.close(spec.name()));
+            synchronized (context.lock()) {
+                // Another thread may have attached the node to one of these networks in the meantime.
+                List<String> live =
+                        networks.all().stream().map(each -> each.spec().name()).toList();
+                specs.stream()
+                        .map(NetworkSpec::name)
+                        .filter(name -> !live.contains(name))
+                        .forEach(authority::close);
+            }
             throw e;
         }
     }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -73,6 +76,27 @@ class AddressAllocationTest {
             PoolsStatus.Network status = node.pools().networks().getFirst();
             assertThat(status.owner()).isEqualTo("n1");
             assertThat(status.usage().getFirst().granted()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void theLoserOfTwoConcurrentOpensLeavesTheNetworkOpen() throws IOException {
+        try (var node = OverlayNode.start(alone("127.0.11.1"))) {
+            AddressAuthority real = node.context().addresses();
+            InvocationHandler overtaken = (_, method, arguments) -> {
+                if (method.getName().equals("open")) {
+                    node.context().setAddressAuthority(real);
+                    // A swarm's authority grants both requests.
+                    return List.of(node.network(BACKEND).spec());
+                }
+                return method.invoke(real, arguments);
+            };
+            Class<?>[] types = {AddressAuthority.class};
+            var proxy = (AddressAuthority) Proxy.newProxyInstance(types[0].getClassLoader(), types, overtaken);
+            node.context().setAddressAuthority(proxy);
+
+            assertThatThrownBy(() -> node.network(BACKEND)).hasMessageContaining("already has a network");
+            assertThat(addressOf(attach(node.networks().getFirst(), "web"))).isEqualTo(IpAddress.parse("10.20.0.2"));
         }
     }
 

@@ -186,7 +186,8 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public synchronized void close(String network) {
         NetworkEntry closed = open.remove(network);
-        if (closed != null) {
+        // The swarm ignores the case of names, so the same network may still be open under another spelling.
+        if (closed != null && open.values().stream().noneMatch(each -> each.id().equals(closed.id()))) {
             held.removeAll(closed.id());
             collector.onClosed(closed.id());
         }

@@ -227,6 +227,15 @@ class ManagedAddressesTest {
     }
 
     @Test
+    void closingAnotherSpellingOfAnOpenNetworkReleasesNothing() throws IOException {
+        addresses.attach(NETWORK, "live", List.of());
+        addresses.open(List.of(NetworkSpec.named("Backend")));
+        addresses.close("Backend");
+        pass(Duration.ofMinutes(2));
+        assertThat(granted()).contains("live");
+    }
+
+    @Test
     void anInheritedAddressOutlastsAFailedAttachment() throws IOException {
         fault = Fault.REQUEST_LOST;
         assertThatIOException()
