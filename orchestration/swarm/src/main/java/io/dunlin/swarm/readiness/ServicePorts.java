@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  * They belong to the service rather than to a task's specification, so a change applies to running tasks.
  *
  * @param check the service's TCP or UDP health check
- * @param hasHostPort whether a port is published in host mode, so that only a node's own tasks can serve it there
+ * @param isHostOnly whether the service has host-mode ports and no others, so that a task on another node cannot take
+ *     over a task's clients
  */
-public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCheck> check, boolean hasHostPort) {
+public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCheck> check, boolean isHostOnly) {
     public static final ServicePorts NONE = new ServicePorts(Set.of(), Set.of(), Optional.empty(), false);
 
     /**
@@ -49,7 +50,9 @@ public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCh
                 targets(service, spec, IpProtocol.TCP),
                 targets(service, spec, IpProtocol.UDP),
                 Optional.ofNullable(spec.health()),
-                service.ports().stream().anyMatch(port -> port.isHostMode()));
+                spec.ports().isEmpty()
+                        && !service.ports().isEmpty()
+                        && service.ports().stream().allMatch(port -> port.isHostMode()));
     }
 
     private static Set<Integer> targets(ServiceEntry service, ServiceSpec spec, int protocol) {

@@ -283,7 +283,7 @@ final class TaskRun {
         long substituteDueAt = now + LAST_TASK_DRAIN.toNanos();
         while (now - end < 0 && !ended.isDone()) {
             if (now - substituteDueAt >= 0) {
-                if (!context.attachments().hasSubstitute(context.ports().get().hasHostPort())) {
+                if (!context.attachments().hasSubstitute(context.ports().get().isHostOnly())) {
                     return;
                 }
                 substituteDueAt = now + SLOW_POLL_INTERVAL.toNanos();

@@ -11,14 +11,19 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -247,20 +252,40 @@ class TaskReadinessTest {
         assertThat(node.readiness).isEqualTo(Readiness.except(Set.of(53)));
     }
 
-    @Test
-    void tasksOnOtherNodesDoNotProlongTheDrainOfAHostPort() {
+    /** Stops a task that has a host-mode port, an open connection, and a substitute on another node. */
+    private boolean isDrainedPromptly(ServiceSpec spec, PublishedPort... others) {
         node.isServedByOthers = true;
         node.hasConnections = true;
         node.tcpPorts = Set.of(80);
         node.assign(PROGRAM.stop(null, Duration.ofMinutes(1)));
         ServiceEntry service = node.swarm.service();
-        var port = new PublishedPort(PublishedPort.Protocol.TCP, 8080, 80, true);
-        node.swarm.commit(
-                node.swarm.leader, new Command.UpdateService(service.id(), List.of(port), service.settings()));
+        var ports = new ArrayList<>(List.of(others));
+        ports.add(new PublishedPort(PublishedPort.Protocol.TCP, 8080, 80, true));
+        var settings = new TreeMap<>(service.settings());
+        settings.putAll(ServiceSettings.entry(service.id(), service.network(), spec).settings());
+        node.swarm.commit(node.swarm.leader, new Command.UpdateService(service.id(), ports, settings));
         node.advance(2);
 
         node.unassign();
         node.advance(3);
-        assertThat(node.runs.getFirst().isEnded).isTrue();
+        return node.runs.getFirst().isEnded;
+    }
+
+    @Test
+    void tasksOnOtherNodesDoNotProlongTheDrainOfAHostPort() {
+        assertThat(isDrainedPromptly(ServiceSpec.named(SteppedSwarm.SERVICE))).isTrue();
+    }
+
+    @Test
+    void aHostPortDoesNotShortenTheDrainOfAnIngressPort() {
+        var ingress = new PublishedPort(PublishedPort.Protocol.TCP, 8081, 80, false);
+        assertThat(isDrainedPromptly(ServiceSpec.named(SteppedSwarm.SERVICE), ingress))
+                .isFalse();
+    }
+
+    @Test
+    void aHostPortDoesNotShortenTheDrainOfAServicePort() {
+        assertThat(isDrainedPromptly(ServiceSpec.named(SteppedSwarm.SERVICE).port(80)))
+                .isFalse();
     }
 }
