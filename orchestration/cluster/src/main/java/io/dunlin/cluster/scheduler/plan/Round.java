@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.Views;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ final class Round {
     /** The maximum total length of the specifications and settings in one step, in characters. One service may exceed it. */
     private static final int MAX_LENGTH = 1 << 20;
 
+    /** How long after a node's shutdown that of another node is taken for part of the same event. */
+    private static final Duration RECENT_SHUTDOWN = Duration.ofMinutes(5);
+
     final ClusterState state;
     final Map<String, Candidate> candidates;
     final Supplier<String> ids;
@@ -37,6 +41,7 @@ final class Round {
     private final Function<String, TaskTraits> parser;
     private final Map<String, TaskTraits> traits = new HashMap<>();
     private final Map<String, List<NetworkEntry>> retiredByNode = new HashMap<>();
+    private final Map<String, Boolean> hadTasksRecently = new HashMap<>();
     private Duration nextStepIn = TaskPlanner.Step.NEVER;
     private int tasks;
     private long length;
@@ -55,13 +60,25 @@ final class Round {
         this.candidates = Candidate.all(state, observed);
     }
 
-    /** Returns whether several nodes have shut down, as they do one after another before the whole cluster restarts. */
-    boolean isClusterShuttingDown() {
+    /**
+     * Returns whether a node other than the given one has just shut down, as nodes do one after another before the
+     * whole cluster restarts.
+     */
+    boolean isAnotherShuttingDown(String node) {
         return candidates.values().stream()
-                        .filter(Candidate::mayReturn)
-                        .limit(2)
-                        .count()
-                > 1;
+                .filter(other -> other.mayReturn() && !other.id().equals(node))
+                .anyMatch(other -> hadTasksRecently.computeIfAbsent(other.id(), _ -> hadTasksRecently(other)));
+    }
+
+    /** The state has no time of a shutdown, and the leader may be new, so the end of the node's tasks dates it. */
+    private boolean hadTasksRecently(Candidate node) {
+        boolean isStopping = !node.isLost()
+                && state.tasks().stream()
+                        .anyMatch(task -> task.node().equals(node.id()) && task.phase() != TaskPhase.COMPLETE);
+        return isStopping
+                || state.history().stream()
+                        .filter(task -> task.node().equals(node.id()))
+                        .anyMatch(task -> Math.abs(nowMillis - task.sinceMillis()) < RECENT_SHUTDOWN.toMillis());
     }
 
     TaskTraits traits(String run) {

@@ -174,7 +174,7 @@ final class ServicePlan {
         return !desired.isJob()
                 && !desired.isGlobal()
                 && inspector.node(task).filter(Candidate::mayReturn).isPresent()
-                && round.isClusterShuttingDown()
+                && round.isAnotherShuttingDown(task.node())
                 && hasOther(slot, inspector::isServing);
     }
 

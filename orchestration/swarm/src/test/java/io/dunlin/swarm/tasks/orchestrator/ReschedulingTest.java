@@ -269,6 +269,16 @@ class ReschedulingTest {
     }
 
     @Test
+    void aHostThatShutDownLongAgoDelaysNoRescheduling() {
+        create(V1, Replicas.of(6));
+        shutDown("x");
+        swarm.time.advance(Duration.ofMinutes(5));
+        agents.run(5);
+        shutDown("y");
+        assertThat(agents.nodesInUse()).hasSize(6).containsOnly("z");
+    }
+
+    @Test
     void theOnlyReplicaDoesNotWaitForItsHost() {
         create(V1, Replicas.of(1));
         shutDown(agents.nodesInUse().getFirst());
