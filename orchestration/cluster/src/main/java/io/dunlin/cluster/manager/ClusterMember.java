@@ -106,8 +106,8 @@ public interface ClusterMember {
     }
 
     /**
-     * Returns whether this process is a clone, or has restarted with tasks too recently for the managers to tell. Until
-     * then, it must neither start these tasks nor report on them.
+     * Returns whether this process is a clone, or has restarted too recently for the managers to tell. Until then, it
+     * must neither start tasks nor report on them.
      */
     default boolean mayBeClone() {
         return false;

@@ -84,15 +84,15 @@ public final class Worker implements Closeable {
             WorkerFiles files,
             KnownAddresses addresses,
             WorkerCredentials credentials,
-            Optional<Assignments> assignments) {
+            Optional<Assignments> assignments,
+            boolean isOnProbation) {
         this.addresses = addresses;
         this.connector = new Connector(setup.host().tunnels());
         this.setup = setup;
         this.files = files;
         this.stored = new StoredAssignments(files);
         this.credentials = credentials;
-        this.contact = new ManagerContact(
-                setup.host(), assignments.filter(Worker::isWorkerWithTasks).isPresent());
+        this.contact = new ManagerContact(setup.host(), isOnProbation);
         this.incarnation = setup.host().random().nextLong();
         this.startedAt = setup.host().nanoClock().getAsLong();
         this.assignments = assignments;
@@ -105,12 +105,6 @@ public final class Worker implements Closeable {
                 setup.host(),
                 setup.commitTimeout());
         this.poller = ClusterThreads.builder().name("dunlin-follower").unstarted(RestartingLoop.of(this::pollLoop));
-    }
-
-    /** A manager polls only itself, so nothing would expose its clone. */
-    private static boolean isWorkerWithTasks(Assignments stored) {
-        return stored.view().raftId() == 0
-                && !stored.view().tasks().orElse(List.of()).isEmpty();
     }
 
     /** Starts the worker of a node that has just joined. */
@@ -137,7 +131,7 @@ public final class Worker implements Closeable {
         KnownAddresses addresses = KnownAddresses.create(setup.book(), files);
         addresses.addGiven(given);
         var worker = new Worker(
-                setup, files, addresses, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
+                setup, files, addresses, WorkerCredentials.create(files, setup.host(), own), Optional.empty(), false);
         given.stream().findFirst().ifPresent(worker.session::prefer);
         worker.poller.start();
         return worker;
@@ -158,7 +152,10 @@ public final class Worker implements Closeable {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
         Optional<Assignments> stored = new StoredAssignments(files).read();
-        var worker = new Worker(setup, files, KnownAddresses.load(setup.book(), files), credentials, stored);
+        // A manager polls only itself, so nothing would expose its clone.
+        boolean isManager = stored.filter(each -> each.view().raftId() != 0).isPresent();
+        KnownAddresses addresses = KnownAddresses.load(setup.book(), files);
+        var worker = new Worker(setup, files, addresses, credentials, stored, !isManager);
         stored.ifPresent(setup.listener());
         worker.poller.start();
         return worker;

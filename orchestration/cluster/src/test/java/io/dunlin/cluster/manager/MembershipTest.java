@@ -229,6 +229,20 @@ class MembershipTest {
         }
     }
 
+    /** The original may have received tasks since its disk was copied, and the first poll would deliver them. */
+    @Test
+    void aWorkerWithoutStoredTasksIsOnProbationToo() throws Exception {
+        Membership worker = join("w", 2, Role.WORKER);
+        await(() -> worker.assignments().isPresent());
+        worker.close();
+        var setup = hosts.setup("w", 2);
+        Host real = setup.host();
+        var frozen = new Host(real.clock(), () -> 0, real.pause(), real.random());
+        var again = new Membership.Setup("w", setup.directory(), setup.listen(), frozen, setup.commitTimeout());
+        assertThat(hosts.put(Memberships.resume(again, hosts.at(2))).mayBeClone())
+                .isTrue();
+    }
+
     @Test
     void aClonedNodeIsDetected() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
