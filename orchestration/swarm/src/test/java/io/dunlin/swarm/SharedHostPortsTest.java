@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Several services publish the same port in host mode, on different nodes. */
@@ -148,6 +149,40 @@ class SharedHostPortsTest {
                     .id();
             assertThat(api.service("back", three).published()).containsExactly(ON_HOST);
         }
+    }
+
+    /** Commits a plan that gives service "two" the port of "one", as a rollback does. Returns whether it did. */
+    private boolean restoresPort(TaskEntry... started) {
+        ServiceEntry two = swarm.read(state -> state.service("two")).orElseThrow();
+        var update = Command.UpdateService.ifUnchanged(two, PublishedPorts.set(two, List.of(ON_HOST)));
+        int plans = swarm.read(ClusterState::taskPlans);
+        var plan = new Command.PlanTasks(plans, List.of(started), List.of(), new TreeMap<>(), List.of(update));
+        swarm.commit(swarm.leader, plan);
+        return PublishedPorts.has(swarm.read(state -> state.service("two")).orElseThrow(), List.of(ON_HOST));
+    }
+
+    @Test
+    void anAutomaticRollbackSharesNoPortBetweenTasksOnOneNode() {
+        offerCapacity(swarm.leader);
+        swarm.commit(swarm.leader, create("two", ON_MESH.at(9000), 1));
+        TaskEntry own = schedule().getFirst();
+        swarm.commit(swarm.leader, create("one", ON_HOST, 1));
+
+        TaskEntry rival = TaskEntry.of("t".repeat(25), "one", 1, own.node(), own.run());
+        assertThat(restoresPort(rival)).as("placed by the same plan").isFalse();
+        assertThat(restoresPort()).as("placed earlier").isFalse();
+    }
+
+    @Test
+    void anAutomaticRollbackSharesAPortOnlyIfAllNodesSupportIt() {
+        MemoryClusterMember worker = swarm.join("b", Role.WORKER);
+        swarm.commit(worker, new Command.SetLevel(worker.node(), ClusterState.EXTENDED_LEVEL));
+        swarm.commit(swarm.leader, create("one", ON_HOST, 1));
+        swarm.commit(swarm.leader, create("two", ON_MESH.at(9000), 1));
+        assertThat(restoresPort()).isFalse();
+
+        swarm.commit(worker, new Command.SetLevel(worker.node(), ClusterState.NEWEST_LEVEL));
+        assertThat(restoresPort()).isTrue();
     }
 
     private static ServiceDefinition definition(String name) {

@@ -42,7 +42,7 @@ public final class FeatureGate {
     }
 
     /** Returns the rejection of a feature if one of the nodes is below the format level that it needs. */
-    public static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, int level, String feature) {
+    static Optional<Outcome> requireAll(Collection<NodeEntry> nodes, int level, String feature) {
         String older = nodes.stream()
                 .filter(node -> node.level() < level)
                 .map(NodeEntry::describe)

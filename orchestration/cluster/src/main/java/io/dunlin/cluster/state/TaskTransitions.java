@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The transitions that span tasks, services and secrets. From {@link ClusterState#EXTENDED_LEVEL} on, the end of a task
@@ -54,10 +55,11 @@ final class TaskTransitions {
         }
         data.tasks.countPlan();
         Set<String> skipped = new HashSet<>();
+        List<TaskEntry> placed = Stream.concat(data.tasks.all().stream(), plan.started().stream())
+                .toList();
         for (UpdateService update : plan.updates()) {
             // Rejecting the whole plan would let one service block the scheduling of all others.
-            if (FeatureGate.refusal(data.nodes.all(), update).orElseGet(() -> updateService(update))
-                    instanceof Outcome.Rejected) {
+            if (refusal(update, placed).orElseGet(() -> updateService(update)) instanceof Outcome.Rejected) {
                 skipped.add(update.service());
                 data.services.discardRollback(update.service());
             }
@@ -79,6 +81,14 @@ final class TaskTransitions {
                         .ifPresent(this::shutDown));
         end(data.tasks.retiredBy(plan, data.nowMillis));
         return Outcome.DONE;
+    }
+
+    /** Checks a plan's update as a manager checks a user's, because a rollback may restore ports and rules. */
+    private Optional<Outcome> refusal(UpdateService update, List<TaskEntry> placed) {
+        Optional<Outcome> unsupported = FeatureGate.refusal(data.nodes.all(), update);
+        return data.level < ClusterState.SHARED_PORTS_LEVEL
+                ? unsupported
+                : unsupported.or(() -> SharedHostPorts.refusal(data.nodes.all(), data.services.all(), placed, update));
     }
 
     private void shutDown(TaskEntry task) {

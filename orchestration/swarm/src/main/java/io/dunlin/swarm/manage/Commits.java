@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.FeatureGate;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.SharedHostPorts;
 import java.io.IOException;
 import java.util.Optional;
 
