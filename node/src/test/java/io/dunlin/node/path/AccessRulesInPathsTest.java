@@ -136,11 +136,11 @@ class AccessRulesInPathsTest {
     }
 
     @Test
-    void aBurstOfOneConnectionGetsOnePairOfResetsAndEachConnectionGetsItsOwn() {
+    void aBurstOfOneConnectionGetsOneSetOfResetsAndEachConnectionGetsItsOwn() {
         nodes.allow("db", "app");
         burst(tcp(1, 80, ACK), tcp(1, 80, ACK), tcp(1, 80, ACK), tcp(2, 80, ACK));
         assertThat(nodes.arrived("web")).hasSize(2);
-        assertThat(nodes.arrived("db")).hasSize(2).allMatch(each -> each.startsWith("RST"));
+        assertThat(nodes.arrived("db")).hasSize(4).allMatch(each -> each.startsWith("RST"));
     }
 
     @Test
