@@ -105,7 +105,7 @@ class OutboundOnlySimulationTest {
         } else {
             cluster.node(1).kill();
         }
-        cluster.run(ofSeconds(120));
+        cluster.run(Duration.ofMinutes(2));
         assertThat(cluster.declaredDead).containsExactly("n1");
 
         cluster.ordinary(1);
