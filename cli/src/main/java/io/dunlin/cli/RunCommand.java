@@ -252,9 +252,11 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Waits for the addresses of the listeners, which may be assigned after the node has been started. */
-    private void awaitListeners(Optional<NodePlan> plan, Consumer<String> progress) throws IOException, InterruptedException {
+    private void awaitListeners(Optional<NodePlan> plan, Consumer<String> progress)
+            throws IOException, InterruptedException {
         NodeOptions options = paths.applyTo(plan.map(NodePlan::options).orElse(NodeOptions.DEFAULT));
-        for (Optional<HostPort> listen : List.of(metrics(plan), ui(plan), options.links().tlsListen())) {
+        for (Optional<HostPort> listen :
+                List.of(metrics(plan), ui(plan), options.links().tlsListen())) {
             if (listen.isPresent()) {
                 HostAddress.awaitListener(listen.get(), Thread::sleep, progress);
             }

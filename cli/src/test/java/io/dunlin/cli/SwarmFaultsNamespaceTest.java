@@ -112,7 +112,8 @@ class SwarmFaultsNamespaceTest {
         awaitNone(
                 "processes",
                 () -> processes().stream()
-                        .filter(process -> process.info().commandLine().orElse("").endsWith(seconds))
+                        .filter(process ->
+                                process.info().commandLine().orElse("").endsWith(seconds))
                         .toList());
         awaitNone("namespaces and directories", this::surplusTaskIds);
     }
@@ -165,7 +166,8 @@ class SwarmFaultsNamespaceTest {
     private List<String> taskIds() {
         var ids = new ArrayList<String>();
         for (int host = 1; host <= 3; host++) {
-            String[] names = directory.resolve("h" + host + "/state/tasks").toFile().list();
+            String[] names =
+                    directory.resolve("h" + host + "/state/tasks").toFile().list();
             ids.addAll(names == null ? List.of() : List.of(names));
         }
         return ids;

@@ -245,8 +245,7 @@ class MulticastNamespaceTest {
     void aDeviceThatWasLeftOnTheHostIsDeleted() throws Exception {
         lab.host("h1", "192.168.39.1/24").namespace("box");
         NodeConfig config = NodeConfig.named("a").dataPath("192.168.39.1").underlayMtu(1500);
-        EndpointSpec spec =
-                EndpointSpec.named("box").address("10.0.0.2").namespace(lab.path("box") + "");
+        EndpointSpec spec = EndpointSpec.named("box").address("10.0.0.2").namespace(lab.path("box") + "");
         EndpointOptions options = EndpointOptions.DEFAULT.looseDevice("loose0").outlivingNode();
         NetworkNamespace host = NetworkNamespace.of(lab.path("h1"));
         try (OverlayNode first = hosts.start("h1", config)) {

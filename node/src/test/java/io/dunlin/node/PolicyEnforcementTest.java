@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.PolicyNodes.Connection;
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.UdpFlow;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
-import io.dunlin.tcp.TcpConnection;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;

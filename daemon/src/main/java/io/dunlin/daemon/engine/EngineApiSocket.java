@@ -92,7 +92,10 @@ public final class EngineApiSocket implements Closeable {
                     SocketGroup.allowPassage(ControlPath.directory(System.getenv()));
                 }
                 group.obstacle(directory)
-                        .ifPresent(closed -> LOG.warn(log, "the group " + group.group() + " cannot reach the Engine API socket: let it enter " + closed));
+                        .ifPresent(closed -> LOG.warn(
+                                log,
+                                "the group " + group.group() + " cannot reach the Engine API socket: let it enter "
+                                        + closed));
             }
             status = EngineApiStatus.served(path);
             LOG.info(log, "Engine API socket " + path);

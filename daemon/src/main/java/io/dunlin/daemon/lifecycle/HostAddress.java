@@ -105,7 +105,9 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
             return;
         }
         LOG.warn(log, "waiting to listen on " + listen + ": no interface of this host has that address");
-        for (long polls = LISTENER_TIMEOUT.dividedBy(POLL_INTERVAL); !InterfaceAddress.isUsable(IpAddress.of(literal)); polls--) {
+        for (long polls = LISTENER_TIMEOUT.dividedBy(POLL_INTERVAL);
+                !InterfaceAddress.isUsable(IpAddress.of(literal));
+                polls--) {
             if (polls == 0) {
                 throw new IOException("cannot listen on " + listen + ": no interface of this host has that address");
             }

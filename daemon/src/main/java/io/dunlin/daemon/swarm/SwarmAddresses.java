@@ -221,8 +221,8 @@ public record SwarmAddresses(
                 throw new IllegalArgumentException("it is empty");
             }
             place.check();
-            boolean isConfirmed =
-                    place.dataPath != null || new MemberFile(directory, AUTOMATIC_FILE).read().isPresent();
+            boolean isConfirmed = place.dataPath != null
+                    || new MemberFile(directory, AUTOMATIC_FILE).read().isPresent();
             return isConfirmed
                     ? place
                     : new SwarmAddresses(

@@ -372,7 +372,9 @@ public final class SwarmHost implements AutoCloseable {
         SwarmMode current = requireNode();
         current.membership().leave(isForced);
         if (current.control().isEmpty()) {
-            LOG.warn(log, "the node has not started, so tasks that survived its restart keep running: stop them by hand");
+            LOG.warn(
+                    log,
+                    "the node has not started, so tasks that survived its restart keep running: stop them by hand");
         }
         current.removeTasks();
         current.membership().close();

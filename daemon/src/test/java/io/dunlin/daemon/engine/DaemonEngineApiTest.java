@@ -201,8 +201,7 @@ class DaemonEngineApiTest {
                     .hasMessageContainingAll("a running node listens", socket(1).toString());
 
             second.openEngineApi(
-                    new EngineApiSetting(true, Optional.of(socket(1)), false, Optional.empty()),
-                    Optional.empty());
+                    new EngineApiSetting(true, Optional.of(socket(1)), false, Optional.empty()), Optional.empty());
             var _ = second.start(Optional.empty());
 
             assertThat(log)

@@ -47,7 +47,14 @@ final class SynReset {
                     sourceLow);
         }
         int flags = TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;
-        TcpHeader.write(memory, tcp, /* sourcePort= */ destinationPort, /* destinationPort= */ sourcePort, 0, acknowledgment, flags);
+        TcpHeader.write(
+                memory,
+                tcp,
+                /* sourcePort= */ destinationPort,
+                /* destinationPort= */ sourcePort,
+                0,
+                acknowledgment,
+                flags);
         long sum = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, TcpHeader.LENGTH)
                 + InternetChecksum.sum(memory, tcp, TcpHeader.LENGTH);
         TcpHeader.setChecksum(memory, tcp, InternetChecksum.finish(sum));

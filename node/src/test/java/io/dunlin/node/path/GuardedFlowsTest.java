@@ -171,7 +171,10 @@ class GuardedFlowsTest {
         connectAndRevoke(client, source);
         nodes.send(client, packet(source, VIP, tcp(4000, 80, ACK)));
         assertThat(nodes.arrived(client)).containsExactly("RST from " + VIP + ":80 seq 2000000 ack 1000000");
-        assertThat(nodes.arrived("db")).containsExactly("RST from " + source + ":4000 seq 1000000 ack 2000000", "RST from " + source + ":4000 seq 1000001 ack 2000000");
+        assertThat(nodes.arrived("db"))
+                .containsExactly(
+                        "RST from " + source + ":4000 seq 1000000 ack 2000000",
+                        "RST from " + source + ":4000 seq 1000001 ack 2000000");
         assertThat(nodes.denied()).isOne();
     }
 
@@ -181,7 +184,10 @@ class GuardedFlowsTest {
         String source = client.endsWith("ingress") ? CLIENT : address(client);
         connectAndRevoke(client, source);
         nodes.send("db", packet(DB, source, tcp(80, 4000, ACK)));
-        assertThat(nodes.arrived(client)).containsExactly("RST from " + VIP + ":80 seq 1000000 ack 2000000", "RST from " + VIP + ":80 seq 1000001 ack 2000000");
+        assertThat(nodes.arrived(client))
+                .containsExactly(
+                        "RST from " + VIP + ":80 seq 1000000 ack 2000000",
+                        "RST from " + VIP + ":80 seq 1000001 ack 2000000");
         assertThat(nodes.arrived("db")).containsExactly("RST from " + source + ":4000 seq 2000000 ack 1000000");
         assertThat(nodes.denied()).isOne();
     }

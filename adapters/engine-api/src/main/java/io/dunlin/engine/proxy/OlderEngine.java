@@ -39,9 +39,11 @@ public final class OlderEngine {
             parameter(46, "POST /images/.+/push", "platform"),
             field(48, CREATE, ENDPOINTS + "GwPriority"),
             field(48, "POST /networks/.+/connect", "EndpointConfig.GwPriority"),
-            refusal(48, "POST /networks/create", "EnableIPv4=false", request -> !request.json()
-                    .optionalBool("EnableIPv4")
-                    .orElse(true)),
+            refusal(
+                    48,
+                    "POST /networks/create",
+                    "EnableIPv4=false",
+                    request -> !request.json().optionalBool("EnableIPv4").orElse(true)),
             refusal(
                     48,
                     "POST /build/prune",
@@ -134,8 +136,12 @@ public final class OlderEngine {
 
     private static Change field(int since, String requests, String path) {
         int name = path.lastIndexOf('.') + 1;
-        return refusal(since, requests, path, request -> parents(request.json(), path.substring(0, name)).stream()
-                .anyMatch(parent -> parent.isSet(path.substring(name))));
+        return refusal(
+                since,
+                requests,
+                path,
+                request -> parents(request.json(), path.substring(0, name)).stream()
+                        .anyMatch(parent -> parent.isSet(path.substring(name))));
     }
 
     private static Change refusal(int since, String requests, String what, Condition isUsed) {

@@ -54,7 +54,8 @@ public final class SecretRoutes {
         ArrayNode all = Json.array();
         for (Item item : store.all(swarm)) {
             if (filters.matchesPrefix("id", item.id())
-                    && filters.matchesAny("name", prefix -> item.name().regionMatches(true, 0, prefix, 0, prefix.length()))
+                    && filters.matchesAny(
+                            "name", prefix -> item.name().regionMatches(true, 0, prefix, 0, prefix.length()))
                     && filters.matchesAny("names", item.name()::equalsIgnoreCase)
                     && filters.matchesSwarmLabels("label", item.labels())) {
                 render(swarm, item).ifPresent(all::add);

@@ -172,7 +172,8 @@ public final class ServiceRoutes {
         return value.equals(second);
     }
 
-    private static Optional<RegistryCredentials> credentials(Request request, SpecReader reader, List<String> warnings) {
+    private static Optional<RegistryCredentials> credentials(
+            Request request, SpecReader reader, List<String> warnings) {
         return request.header(RegistryAuth.HEADER)
                 .flatMap(header -> RegistryAuth.parse(header, reader.image(), warnings::add));
     }

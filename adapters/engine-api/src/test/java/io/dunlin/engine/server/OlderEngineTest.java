@@ -22,7 +22,10 @@ class OlderEngineTest {
     void start() throws IOException {
         api = ApiFixture.start();
         api.startEngine()
-                .add("POST", "/{path...}", request -> Response.json(200, request.json().tree()))
+                .add(
+                        "POST",
+                        "/{path...}",
+                        request -> Response.json(200, request.json().tree()))
                 .add("DELETE", "/{path...}", _ -> Response.empty(200))
                 .add("GET", "/images/{path...}", _ -> Response.empty(200))
                 .add("GET", "/networks", _ -> Response.json(200, Json.array()));
@@ -60,7 +63,8 @@ class OlderEngineTest {
 
     @Test
     void theMacAddressOfTheOnlyNetworkBecomesThatOfTheContainer() throws IOException {
-        String body = "{\"NetworkingConfig\":{\"EndpointsConfig\":{\"bridge\":{\"MacAddress\":\"02:00:00:00:00:07\"}}}}";
+        String body =
+                "{\"NetworkingConfig\":{\"EndpointsConfig\":{\"bridge\":{\"MacAddress\":\"02:00:00:00:00:07\"}}}}";
         assertThat(api.post("/v1.44/containers/create", body).json().findValuesAsText("MacAddress"))
                 .hasSize(2)
                 .containsOnly("02:00:00:00:00:07");

@@ -66,8 +66,7 @@ final class AddressCollector {
             String suffix = each.name().substring(dot + 1);
             // The task itself is missing from the view if the previous run crashed just after it had ended.
             boolean isOfTask = dot > 0 && (tasks.contains(suffix) || onlyForTasks.contains(each.network()));
-            inherited.put(
-                    new Endpoint(each.network(), each.name()), isOfTask ? Optional.of(suffix) : Optional.empty());
+            inherited.put(new Endpoint(each.network(), each.name()), isOfTask ? Optional.of(suffix) : Optional.empty());
         }
     }
 

@@ -132,7 +132,11 @@ public final class SpecSchema {
                             integer("NanoCPUs"),
                             integer("MemoryBytes"),
                             integer("Pids").since(41)),
-                    object("Reservations", integer("NanoCPUs"), integer("MemoryBytes"), unsupported("GenericResources")),
+                    object(
+                            "Reservations",
+                            integer("NanoCPUs"),
+                            integer("MemoryBytes"),
+                            unsupported("GenericResources")),
                     integer("SwapBytes").keepingZero().since(52),
                     integer("MemorySwappiness").keepingZero().since(52)),
             object(

@@ -262,7 +262,8 @@ class TaskReadinessTest {
         var ports = new ArrayList<>(List.of(others));
         ports.add(new PublishedPort(PublishedPort.Protocol.TCP, 8080, 80, true));
         var settings = new TreeMap<>(service.settings());
-        settings.putAll(ServiceSettings.entry(service.id(), service.network(), spec).settings());
+        settings.putAll(
+                ServiceSettings.entry(service.id(), service.network(), spec).settings());
         node.swarm.commit(node.swarm.leader, new Command.UpdateService(service.id(), ports, settings));
         node.advance(2);
 
