@@ -322,7 +322,7 @@ class EngineApiToolsNamespaceTest {
         SwarmNode node = client.listSwarmNodesCmd().exec().getFirst();
         SwarmNodeSpec spec = Objects.requireNonNull(node.getSpec()).withLabels(labels);
         client.updateSwarmNodeCmd()
-                .withSwarmNodeId(node.getId())
+                .withSwarmNodeId(Objects.requireNonNull(node.getId()))
                 .withVersion(Objects.requireNonNull(node.getVersion()).getIndex())
                 .withSwarmNodeSpec(spec)
                 .exec();

@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,11 @@ class SwarmFaultsNamespaceTest {
 
     private record Footprint(long heapBytes, long threads, long descriptors) {}
 
+    @BeforeEach
+    void start() throws IOException {
+        swarm = SwarmLab.start(directory, "sleep", "setsid", "pgrep");
+    }
+
     @AfterEach
     void tearDown() throws IOException {
         if (swarm != null) {
@@ -67,7 +73,6 @@ class SwarmFaultsNamespaceTest {
         long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
         var random = new Random(seed);
         history.add("seed " + seed);
-        swarm = SwarmLab.start(directory, "sleep", "setsid", "pgrep");
         run("network", "create", "back");
         // The nodes stay in the network, because leaving it would hide a leak.
         run("service", "create", "--name=keep", "--network=back", "--mode=global", "--", "sleep", seconds + "0");
