@@ -161,10 +161,8 @@ final class Containers {
     }
 
     private static EndpointOptions options(Attachment joined, OverlayNetwork overlay) {
-        EndpointOptions options = EndpointOptions.DEFAULT
-                .reservation(joined.reservation())
-                .answeredAnywhere()
-                .outlivingNode();
+        EndpointOptions options =
+                EndpointOptions.DEFAULT.reservation(joined.reservation()).answeredAnywhere();
         options = joined.isIsolated() ? options.isolated() : options;
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }
