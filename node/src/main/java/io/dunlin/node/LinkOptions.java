@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * modified copy.
  */
 public final class LinkOptions {
-    /** The defaults: no TLS port, and the proxy that {@code HTTPS_PROXY} and {@code NO_PROXY} select. */
+    /** The defaults: no TLS port, and the proxy in {@code HTTPS_PROXY}, or else in the property {@code https.proxyHost}. */
     public static final LinkOptions DEFAULT = new LinkOptions(null, null, true);
 
     private static final int HTTPS_PORT = 443;
@@ -59,7 +59,7 @@ public final class LinkOptions {
         return new LinkOptions(tlsListen, null, false);
     }
 
-    /** Returns whether {@code HTTPS_PROXY} and {@code NO_PROXY} select the proxy. */
+    /** Returns whether the environment variables or the system properties select the proxy. */
     public boolean usesEnvironmentProxy() {
         return usesEnvironment;
     }

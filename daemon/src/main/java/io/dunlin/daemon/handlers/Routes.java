@@ -136,7 +136,7 @@ public final class Routes {
                     : new StandaloneControlPlane(reconciler, networks, services);
             var routes = new ArrayList<>(
                     nodeResources(new NodeHandler(node, reload, services), new KeyHandler(node, mayReveal)));
-            var paths = new PathHandler(node, System.getenv());
+            var paths = new PathHandler(node);
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));

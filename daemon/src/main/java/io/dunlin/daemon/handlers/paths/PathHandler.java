@@ -13,26 +13,21 @@ import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.RelayOptions;
+import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles the control API requests that probe paths and the node's own reachability.
- *
- * @param environment the environment variables of the node's process
- */
-public record PathHandler(OverlayNode node, Map<String, String> environment) {
+/** Handles the control API requests that probe paths and the node's own reachability. */
+public record PathHandler(OverlayNode node) {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
@@ -128,15 +123,10 @@ public record PathHandler(OverlayNode node, Map<String, String> environment) {
         return hasArrived ? Boolean.TRUE : null;
     }
 
-    /** Returns the proxy's host and port. Everything up to the last {@code @} is removed, as it may be a password. */
-    private Optional<String> proxy(LinkOptions links) {
-        Optional<String> url = links.usesEnvironmentProxy()
-                ? Stream.of("HTTPS_PROXY", "https_proxy")
-                        .map(name -> environment.getOrDefault(name, ""))
-                        .filter(value -> !value.isBlank())
-                        .findFirst()
-                : links.proxy();
-        return url.map(text -> text.substring(text.lastIndexOf('@') + 1).replaceAll("^\\w+://|/$", ""));
+    /** Returns the host and port of the proxy that the node's links use. */
+    private static Optional<String> proxy(LinkOptions links) {
+        return Optional.ofNullable(LinkSetup.of(links).proxy())
+                .map(proxy -> proxy.address().toString());
     }
 
     private static Duration timeout(@Nullable String text, Duration byDefault) {
