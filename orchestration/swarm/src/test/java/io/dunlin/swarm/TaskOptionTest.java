@@ -128,6 +128,17 @@ class TaskOptionTest {
     }
 
     @Test
+    void onlyAVolumeNameThatVersion030CannotReadNeedsFormat8() {
+        Map.of("data", 7, "", 7, "{{.Task.Slot}}/data", 7, "share/data", 8, "_data", 8)
+                .forEach((name, level) -> {
+                    TaskSpec spec = IMAGE.set(TaskOption.MOUNT, TaskMount.volume(name, "/data"));
+                    String run = TaskSettings.of(spec, Replicas.of(1)).run();
+                    assertThat(EncodedTaskSpec.minLevel(run)).as(name).isEqualTo(level);
+                    assertThat(TaskSettings.read(run)).isEqualTo(spec);
+                });
+    }
+
+    @Test
     void aProgramCannotHaveAContainerOption() {
         assertThatThrownBy(() -> TaskSpec.program("/bin/api").set(TaskOption.READ_ONLY, true))
                 .hasMessageContaining("read-only applies only to images");

@@ -53,6 +53,9 @@ public final class ClusterState {
      */
     public static final int SHARED_PORTS_LEVEL = 8;
 
+    /** The lowest state format level whose nodes can read a volume name that only a plugin accepts. */
+    public static final int VOLUME_NAMES_LEVEL = 8;
+
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
 

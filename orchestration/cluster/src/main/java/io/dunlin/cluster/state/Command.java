@@ -287,8 +287,8 @@ public sealed interface Command {
                         service.ports().isEmpty() ? 1 : 3);
             case CreateToken _, AddScopedNode _, RevokeToken _, RequireVerified _ -> 8;
             case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;
-            case UpdateService update when update.switchesMode() -> 7;
-            case UpdateService update -> Math.max(ServiceEntry.minLevel(update.settings()), 3);
+            case UpdateService update ->
+                Math.max(ServiceEntry.minLevel(update.settings()), update.switchesMode() ? 7 : 3);
             case CreateSecret(var secret)
             when !secret.isSecret() || !secret.labels().isEmpty() -> 7;
             case CreateNetwork(var network)

@@ -268,12 +268,10 @@ public record ServiceEntry(
 
     /** Returns the lowest state format level that supports these settings. */
     static int minLevel(SortedMap<String, String> settings) {
-        if (settings.containsKey(ALLOW_FROM)
-                || settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX))) {
-            return ClusterState.EXTENDED_LEVEL;
-        }
         String run = settings.get(RUN);
-        return run == null ? 1 : EncodedTaskSpec.minLevel(run);
+        boolean isExtended = settings.containsKey(ALLOW_FROM)
+                || settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX));
+        return Math.max(isExtended ? ClusterState.EXTENDED_LEVEL : 1, run == null ? 1 : EncodedTaskSpec.minLevel(run));
     }
 
     /** Returns a copy without the previous task specification, so that the service cannot be rolled back. */

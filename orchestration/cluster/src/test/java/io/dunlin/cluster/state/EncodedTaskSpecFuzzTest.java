@@ -12,7 +12,7 @@ class EncodedTaskSpecFuzzTest {
         String text = new String(bytes, StandardCharsets.UTF_8);
         EncodedTaskSpec spec = EncodedTaskSpec.of(text);
         assertThat(text).endsWith(spec.forNodes());
-        assertThat(EncodedTaskSpec.minLevel(text) == ClusterState.EXTENDED_LEVEL)
-                .isEqualTo(spec.isExtended());
+        int level = EncodedTaskSpec.minLevel(text);
+        assertThat(spec.level()).isEqualTo(level >= ClusterState.EXTENDED_LEVEL ? level : 0);
     }
 }

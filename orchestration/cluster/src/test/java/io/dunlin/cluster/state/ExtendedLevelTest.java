@@ -65,7 +65,7 @@ class ExtendedLevelTest {
                 List.of(
                         new EncodedTaskSpec.Network("a", List.of("x,y z\n%")),
                         new EncodedTaskSpec.Network("b", List.of())),
-                false,
+                0,
                 "{}");
         assertThat(spec.text()).isEqualTo("v7 a,x%2Cy+z%0A%25 b\n{}");
         assertThat(EncodedTaskSpec.of(spec.text())).isEqualTo(spec);
@@ -104,13 +104,21 @@ class ExtendedLevelTest {
         ExtendedSwarm swarm = withTask(ClusterState.NODE_KEYS_LEVEL);
         for (Command command : List.of(
                 createService("x", "x", "a", run("net-a")),
-                swarm.update("s", new EncodedTaskSpec(List.of(), List.of(), true, "{}").text()),
+                swarm.update("s", new EncodedTaskSpec(List.of(), List.of(), 7, "{}").text()),
                 new UpdateService("s", List.of(), new TreeMap<>(Map.of("tasks.v7.mode", "job"))),
                 new CreateSecret(new SecretEntry("", "config:x", "", 0)),
                 new CreateSecret(new SecretEntry("", "registry:x", "", 0)),
                 new CreateSecret(new SecretEntry("", "x", "", 0, new TreeMap<>(Map.of("a", "b")))))) {
             swarm.assertRejected(command, Reason.TOO_NEW, "needs format level 7");
         }
+    }
+
+    @Test
+    void aSpecificationOfALaterLevelIsRejected() {
+        ExtendedSwarm swarm = withTask(ClusterState.EXTENDED_LEVEL);
+        String run = new EncodedTaskSpec(List.of(), List.of(), 8, "{}").text();
+        assertThat(run).isEqualTo("v8 \n{}");
+        swarm.assertRejected(swarm.update("s", run), Reason.TOO_NEW, "needs format level 8");
     }
 
     @ParameterizedTest

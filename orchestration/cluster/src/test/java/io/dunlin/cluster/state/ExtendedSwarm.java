@@ -38,7 +38,7 @@ final class ExtendedSwarm {
                 .map(text -> List.of(text.split(" ")))
                 .map(words -> new EncodedTaskSpec.Network(words.getFirst(), words.subList(1, words.size())))
                 .toList();
-        return new EncodedTaskSpec(List.of(), listed, false, "{}").text();
+        return new EncodedTaskSpec(List.of(), listed, 0, "{}").text();
     }
 
     Outcome ask(Command command) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.scheduler.Constraint;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.swarm.TaskMount;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.SecretEntry;
@@ -147,16 +149,26 @@ public final class TaskSettings {
                 .map(network -> new EncodedTaskSpec.Network(network.name(), network.aliases()))
                 .toList();
         boolean hasOptions = spec.toMap().keySet().stream().anyMatch(key -> key.startsWith(OptionKeys.PREFIX));
+        int level = hasOptions || hasCredentials ? ClusterState.EXTENDED_LEVEL : 0;
+        if (spec.all(TaskOption.MOUNT).stream().anyMatch(TaskSettings::hasPluginVolumeName)) {
+            level = ClusterState.VOLUME_NAMES_LEVEL;
+        }
         var values = new TreeMap<>(spec.toMap());
         if (spec.kind().equals(TaskSpec.IMAGE)) {
             values.put(IMAGE_HEALTH, List.of());
         }
         try {
-            return new EncodedTaskSpec(secrets, networks, hasOptions || hasCredentials, JSON.writeValueAsString(values))
-                    .text();
+            return new EncodedTaskSpec(secrets, networks, level, JSON.writeValueAsString(values)).text();
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }
+    }
+
+    /** Version 0.3.0 reads only templates, and the names that Docker's local volume driver accepts. */
+    private static boolean hasPluginVolumeName(TaskMount mount) {
+        return mount.type() == TaskMount.Type.VOLUME
+                && !mount.source().contains("{{")
+                && !mount.source().matches("([A-Za-z0-9][A-Za-z0-9_.-]+)?");
     }
 
     /**

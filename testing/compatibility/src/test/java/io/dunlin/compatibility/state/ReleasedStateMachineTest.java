@@ -173,7 +173,7 @@ class ReleasedStateMachineTest {
                 .mapToObj(each -> new EncodedTaskSpec.Network("n" + each, List.of("alias")))
                 .toList();
         List<String> secrets = List.of("secret" + random.nextInt(3)).subList(0, random.nextInt(2));
-        return new EncodedTaskSpec(secrets, networks, false, "{}").text();
+        return new EncodedTaskSpec(secrets, networks, 0, "{}").text();
     }
 
     private Request request(Command command) {

@@ -23,7 +23,7 @@ public record Requirements(
     /** Returns the requirements of a task with the given specification, which need not be the current one. */
     public static Requirements of(
             ClusterState state, ServiceEntry service, ServiceTasks desired, String run, String kind) {
-        int level = desired.isJob() ? ClusterState.EXTENDED_LEVEL : EncodedTaskSpec.minLevel(run);
+        int level = Math.max(desired.isJob() ? ClusterState.EXTENDED_LEVEL : 0, EncodedTaskSpec.minLevel(run));
         Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
                 ? Set.of()
                 : state.services().stream()

@@ -105,7 +105,7 @@ class TaskPlannerTest {
     void extendedSpecificationsAndJobsAvoidNodesOfEarlierVersions() {
         assertThat(swarm.ask(new Command.SetLevel("a", ClusterState.EXTENDED_LEVEL - 1)))
                 .isEqualTo(Outcome.DONE);
-        String extended = new EncodedTaskSpec(List.of(), List.of(), true, "v1").text();
+        String extended = new EncodedTaskSpec(List.of(), List.of(), 7, "v1").text();
         swarm.create("plain", tasks(3));
         swarm.create("extended", ServiceTasks.of(TaskSwarm.PROGRAM, extended, ServiceTasks.GLOBAL));
         swarm.create(
