@@ -29,7 +29,7 @@ public interface SwarmMember {
     /** Returns whether this node is the Raft leader. */
     boolean isLeader();
 
-    /** Returns whether this node is a manager that the other managers can reach. */
+    /** Returns whether this node is a manager that counts toward the quorum, and that the others can reach. */
     boolean isReachable();
 
     /** Returns a manager's address as {@code HOST:PORT}, or empty for a worker. */

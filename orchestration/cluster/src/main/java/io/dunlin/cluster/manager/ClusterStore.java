@@ -92,6 +92,9 @@ public interface ClusterStore {
     /** Returns the node IDs of the managers that this manager cannot reach. */
     Collection<String> unreachableManagers();
 
+    /** Returns whether a manager counts toward the quorum. A new one does so only when it has received the Raft log. */
+    boolean isVoter(String node);
+
     /**
      * Encrypts a secret's content for storage in the {@link SecretEntry} with the given name.
      */

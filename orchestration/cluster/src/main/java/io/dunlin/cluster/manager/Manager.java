@@ -313,6 +313,11 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     @Override
+    public boolean isVoter(String node) {
+        return quorum().voting().stream().anyMatch(voter -> voter.node().equals(node));
+    }
+
+    @Override
     public Set<String> probe(Set<String> nodes) throws IOException {
         return liveness.probeAll(node(), nodes);
     }

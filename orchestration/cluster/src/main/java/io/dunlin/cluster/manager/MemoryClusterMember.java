@@ -210,6 +210,11 @@ public final class MemoryClusterMember implements ClusterMember {
         }
 
         @Override
+        public boolean isVoter(String other) {
+            return true;
+        }
+
+        @Override
         public String encryptSecret(String name, byte[] secret) throws IOException {
             return managers.secretCipher(this).encrypt(name, secret);
         }

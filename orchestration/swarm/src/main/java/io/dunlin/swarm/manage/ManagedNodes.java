@@ -126,18 +126,20 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
     private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) throws IOException {
         Map<String, NodeLocation> locations = NodeLocation.byName(node);
         Set<String> unreachable = Set.copyOf(manager.unreachableManagers());
+        // An operator who sees three reachable managers must be able to lose one.
+        Predicate<String> isReachable = id -> !unreachable.contains(id) && manager.isVoter(id);
         Optional<String> leader = manager.leader();
         return manager
                 .read(state ->
                         entries.stream().map(each -> Identity.of(state, each)).toList())
                 .stream()
                 .map(each -> describe(
-                        each, locations.getOrDefault(each.entry().name(), NodeLocation.UNKNOWN), unreachable, leader))
+                        each, locations.getOrDefault(each.entry().name(), NodeLocation.UNKNOWN), isReachable, leader))
                 .toList();
     }
 
     private SwarmMember describe(
-            Identity identity, NodeLocation location, Set<String> unreachable, Optional<String> leader) {
+            Identity identity, NodeLocation location, Predicate<String> isReachable, Optional<String> leader) {
         NodeEntry entry = identity.entry();
         boolean isUp = location.isUp();
         boolean isManager = entry.role() == Role.MANAGER;
@@ -151,7 +153,7 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                 entry.id().equals(member.node()),
                 isUp,
                 isManager && isLeader,
-                isManager && (isLeader || isUp && !unreachable.contains(entry.id())),
+                isManager && (isLeader || isUp && isReachable.test(entry.id())),
                 member.find(entry.id()).filter(_ -> isManager).map(at -> at.getHostString() + ":" + at.getPort()),
                 Instant.ofEpochMilli(entry.sinceMillis()),
                 identity.hostname(),
