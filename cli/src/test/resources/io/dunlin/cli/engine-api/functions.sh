@@ -24,6 +24,9 @@ logged() { [ "$(docker service logs "$1" 2>&1 | wc -l)" = "$2" ]; }
 # task SERVICE: prints the ID of the service's first current task.
 task() { docker service ps --quiet --no-trunc --filter desired-state=running "$1" | sed -n 1p; }
 
+# health SERVICE TEMPLATE: formats the health of the service's container.
+health() { docker inspect --format "{{with .State.Health}}$2{{end}}" $(docker ps --quiet --filter "name=$1"); }
+
 # events OPTION...: prints the events since the time in ~/start.
 events() { docker events --since "$(cat ~/start)" --until 0s --format '{{.Scope}} {{.Type}} {{.Action}} {{.Actor.Attributes.name}}' "$@"; }
 

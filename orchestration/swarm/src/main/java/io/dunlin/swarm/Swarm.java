@@ -332,6 +332,14 @@ public interface Swarm {
     }
 
     /**
+     * Returns the health of the containers of this node's tasks, by container ID. Tasks without a health check are
+     * left out. This method also works on a worker, and never contacts the managers.
+     */
+    default Map<String, HealthReport> containerHealth() {
+        return Map.of();
+    }
+
+    /**
      * Fetches a page of the log of a current or finished task from its node.
      *
      * @param task the task ID

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.docker.engine.StandIns;
 import io.dunlin.docker.engine.StandIns.StandIn;
+import io.dunlin.engine.containers.ContainerHealth;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.host.LocalNode;
 import io.dunlin.engine.http.ApiException;
@@ -33,7 +34,8 @@ import java.util.Set;
  *   <li>A request that names a swarm network is refused unless the network is attachable.
  *   <li>The network's stand-in is created if this host has none, and takes its place in the request.
  *   <li>When the container starts, the node's network driver joins the network and obtains an address.
- *   <li>In the engine's answers, {@link StandInNames} puts the swarm network back.
+ *   <li>In the engine's answers, {@link StandInNames} puts the swarm network back, and {@link
+ *       ContainerHealth} adds the health of tasks.
  * </ol>
  */
 public final class AttachmentRoutes {
@@ -159,44 +161,37 @@ public final class AttachmentRoutes {
 
     private Response list(Request request) throws IOException {
         NetworkCatalog catalog = NetworkCatalog.read(host, engine, request.version());
-        if (catalog.standIns().isEmpty()) {
+        var health = new ContainerHealth(host);
+        if (catalog.standIns().isEmpty() && health.isEmpty()) {
             return Response.PASS;
         }
-        return translated(engine.forward(request, listTarget(request, catalog), null), catalog);
+        JsonNode containers = health.list(engine, request, withStandIns(request.anyFilters(), catalog));
+        containers.forEach(new StandInNames(catalog)::replaceIn);
+        return Response.json(200, containers);
     }
 
-    /** Returns the request's target, with the stand-ins added to a filter that names swarm networks. */
-    private static String listTarget(Request request, NetworkCatalog catalog) throws IOException {
-        Filters filters = request.anyFilters();
-        if (!filters.has(NETWORK_FILTER)) {
-            return request.target().unversioned();
-        }
+    /** Adds the stand-ins to a filter that names swarm networks. */
+    private static Filters withStandIns(Filters filters, NetworkCatalog catalog) throws IOException {
         var networks = new ArrayList<>(filters.values(NETWORK_FILTER));
         for (String term : filters.values(NETWORK_FILTER)) {
             catalog.forContainer(term).stream()
                     .flatMap(network -> catalog.standIns(network).stream())
                     .forEach(standIn -> networks.add(standIn.name()));
         }
-        // The engine reads the first value of a repeated parameter.
-        return request.target().path() + "?filters="
-                + filters.with(NETWORK_FILTER, networks).toQueryValue() + "&"
-                + request.target().rawQuery();
+        return filters.with(NETWORK_FILTER, networks);
     }
 
     private Response inspect(Request request) throws IOException {
         EngineReply reply = engine.forward(request);
-        return reply.isSuccess()
-                ? translated(reply, NetworkCatalog.read(host, engine, request.version()))
-                : reply.toResponse();
-    }
-
-    private static Response translated(EngineReply reply, NetworkCatalog catalog) throws IOException {
-        if (!reply.isSuccess() || catalog.standIns().isEmpty()) {
+        if (!reply.isSuccess()) {
             return reply.toResponse();
         }
-        JsonNode answer = reply.json();
-        Iterable<JsonNode> containers = answer.isArray() ? answer : List.of(answer);
-        containers.forEach(new StandInNames(catalog)::replaceIn);
-        return Response.json(reply.status(), answer);
+        NetworkCatalog catalog = NetworkCatalog.read(host, engine, request.version());
+        JsonNode container = reply.json();
+        if (!new ContainerHealth(host).addTo(container) && catalog.standIns().isEmpty()) {
+            return reply.toResponse();
+        }
+        new StandInNames(catalog).replaceIn(container);
+        return Response.json(reply.status(), container);
     }
 }

@@ -60,7 +60,6 @@ public final class SwarmAgent implements AutoCloseable {
     public SwarmAgent(
             ClusterMember membership, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
         this.membership = membership;
-        this.swarm = new ManagedSwarm(membership, host, node);
         this.networks = new NetworkAgent(membership, reconciler, settings.publishesPorts(), settings.log());
         this.tasks = new TaskAgent(
                 membership,
@@ -70,6 +69,7 @@ public final class SwarmAgent implements AutoCloseable {
                 settings.hostname(),
                 networks,
                 settings.log());
+        this.swarm = new ManagedSwarm(membership, host, node, tasks::containerHealth);
         this.orchestrator = new Orchestrator(membership, host, node, settings.log());
         node.health().include(new SwarmProblems(membership, host, node));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));

@@ -7,6 +7,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Availability;
+import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.Replicas;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +55,22 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedLogs logs;
     private final ServiceChanges changes;
     private final SwarmWatches watches;
+    private final Supplier<Map<String, HealthReport>> containerHealth;
+
+    /** Creates the interface for a node that runs no containers. */
+    public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
+        this(member, host, node, Map::of);
+    }
 
     /**
      * Creates the swarm management interface for one node.
      *
      * @param member the node's membership, which must already have received its assignments from the managers
      */
-    public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
+    public ManagedSwarm(
+            ClusterMember member, Host host, OverlayNode node, Supplier<Map<String, HealthReport>> containerHealth) {
         this.member = member;
+        this.containerHealth = containerHealth;
         this.nodes = new ManagedNodes(member, host, node);
         this.networks = new ManagedNetworks(member, host, node);
         this.secrets = new ManagedSecrets(member, host);
@@ -299,6 +309,11 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
         return logs.output(task, position, lines, mostBytes);
+    }
+
+    @Override
+    public Map<String, HealthReport> containerHealth() {
+        return containerHealth.get();
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
 
 /** Runs one health check periodically. It has its own thread, because a probe blocks for up to its timeout. */
@@ -18,7 +20,7 @@ final class HealthMonitor implements AutoCloseable {
     private final Runnable onChanged;
     private final Thread thread;
     private volatile Duration firstDelay = Duration.ZERO;
-    private volatile HealthState state = HealthState.STARTING;
+    private volatile ProbeLog log = new ProbeLog(HealthState.STARTING, List.of());
     private volatile boolean isClosed;
 
     interface Probe {
@@ -48,13 +50,13 @@ final class HealthMonitor implements AutoCloseable {
     }
 
     void start(HealthState initial, Duration delay) {
-        state = initial;
+        log = new ProbeLog(initial, List.of());
         firstDelay = delay;
         thread.start();
     }
 
-    HealthState state() {
-        return state;
+    ProbeLog log() {
+        return log;
     }
 
     HealthPolicy policy() {
@@ -67,9 +69,10 @@ final class HealthMonitor implements AutoCloseable {
                 host.pause().sleep(firstDelay);
             }
             while (!isClosed) {
-                HealthState next = probeOnce();
-                if (!next.equals(state)) {
-                    state = next;
+                HealthState before = log.state();
+                log = probeOnce(log);
+                HealthState next = log.state();
+                if (!next.equals(before)) {
                     onChanged.run();
                 }
                 if (next.isFatal() || isClosed) {
@@ -83,13 +86,17 @@ final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    private HealthState probeOnce() throws InterruptedException {
+    private ProbeLog probeOnce(ProbeLog before) throws InterruptedException {
+        Instant start = host.clock().instant();
         Duration begin = uptime();
         try {
             ProbeResult result = probe.run();
-            return state.after(result, begin, uptime().minus(begin), policy);
+            return before.after(
+                    before.state().after(result, begin, uptime().minus(begin), policy),
+                    new ProbeLog.Entry(start, host.clock().instant(), true, result.isHealthy(), result.output()));
         } catch (IOException | RuntimeException | Error e) {
-            return state.withoutResult(FailureLog.describe(e));
+            HealthState next = before.state().withoutResult(FailureLog.describe(e));
+            return before.after(next, new ProbeLog.Entry(start, host.clock().instant(), false, false, next.output()));
         }
     }
 

@@ -3,6 +3,7 @@ package io.dunlin.swarm.readiness;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The health of one run of a task. It combines the health command, which is fixed for the task's life, with the
- * service's TCP or UDP check, which can change. The task is healthy if it passes both. Not thread-safe.
+ * service's TCP or UDP check, which can change. The task is healthy if it passes both. Only {@link #report} is
+ * thread-safe.
  */
 public final class TaskHealth implements AutoCloseable {
     private static final List<Health> WORST_FIRST = List.of(Health.UNHEALTHY, Health.STARTING, Health.HEALTHY);
@@ -30,8 +32,8 @@ public final class TaskHealth implements AutoCloseable {
     private final ThreadFactory threads;
     private final long startedAt;
     private final Runnable onChanged;
-    private @Nullable HealthMonitor command;
-    private @Nullable HealthMonitor port;
+    private volatile @Nullable HealthMonitor command;
+    private volatile @Nullable HealthMonitor port;
     private Optional<HealthCheck> portCheck = Optional.empty();
 
     /** Sends one TCP or UDP probe to the task. */
@@ -97,19 +99,30 @@ public final class TaskHealth implements AutoCloseable {
             HealthCheck sent = check.get();
             port = monitor(
                     HealthPolicy.ofPortCheck(sent, spec),
-                    () -> new ProbeResult(probe.passes(sent), "no response on " + sent.text()));
+                    () -> probe.passes(sent)
+                            ? new ProbeResult(true, "")
+                            : new ProbeResult(false, "no response on " + sent.text()));
             port.start(isServing ? HealthState.ON_TRIAL : HealthState.STARTING, Duration.ZERO);
         }
     }
 
     /** Returns the verdict of the worse check. */
     public Verdict verdict() {
-        return monitors()
-                .map(HealthMonitor::state)
-                .min(Comparator.comparing((HealthState state) -> !state.isFatal())
-                        .thenComparingInt(state -> WORST_FIRST.indexOf(state.health())))
+        return worse().map(ProbeLog::state)
                 .map(state -> new Verdict(state.health(), state.isFatal(), state.isUnknown(), state.output()))
                 .orElse(new Verdict(Health.NONE, false, false, ""));
+    }
+
+    /** Returns the report of the worse check, or empty if the task has no check. */
+    public Optional<HealthReport> report() {
+        return worse().map(HealthReport.class::cast);
+    }
+
+    private Optional<ProbeLog> worse() {
+        return monitors()
+                .map(HealthMonitor::log)
+                .min(Comparator.comparing((ProbeLog log) -> !log.state().isFatal())
+                        .thenComparingInt(log -> WORST_FIRST.indexOf(log.state().health())));
     }
 
     /** Returns how long after the task's start the checks may take to reach their first verdict. */

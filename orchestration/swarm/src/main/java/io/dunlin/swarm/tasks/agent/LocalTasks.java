@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
@@ -296,6 +297,12 @@ final class LocalTasks {
     /** Returns the kinds of the tasks that have a supervisor. */
     synchronized Set<String> kinds() {
         return supervisors().stream().map(TaskSupervisor::kind).collect(Collectors.toSet());
+    }
+
+    synchronized Map<String, HealthReport> containerHealth() {
+        return supervisors().stream()
+                .flatMap(supervisor -> supervisor.containerHealth().stream())
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue, (first, _) -> first));
     }
 
     private List<TaskSupervisor> supervisors() {

@@ -10,6 +10,7 @@ import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.AgentEnvironment;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -128,6 +130,11 @@ public final class TaskAgent implements AutoCloseable {
      */
     public List<String> failures() {
         return failures.all();
+    }
+
+    /** Returns the health of the tasks' containers that have a check, by container ID. */
+    public Map<String, HealthReport> containerHealth() {
+        return tasks.containerHealth();
     }
 
     private void onAssignments(Assignments assignments) {

@@ -128,6 +128,7 @@ final class TaskRun {
                 context.host(),
                 context.environment().threads(),
                 wakeup::wake)) {
+            task.containerId().ifPresent(container -> context.status().setChecks(container, health));
             while (!ended.isDone() && !context.isStopRequested().getAsBoolean()) {
                 wakeup.requireOpen();
                 TaskHealth.Verdict verdict = health.verdict();

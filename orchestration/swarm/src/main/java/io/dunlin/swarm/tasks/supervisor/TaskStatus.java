@@ -5,15 +5,21 @@ import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.ipam.Address;
 import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.swarm.HealthReport;
+import io.dunlin.swarm.readiness.TaskHealth;
 import io.dunlin.swarm.tasks.TaskReports;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The status of one task, which is reported to the managers whenever it changes. Thread-safe. */
 final class TaskStatus {
     private final String task;
     private final TaskReports reports;
+
+    private volatile Optional<Checks> checks = Optional.empty();
 
     // The following fields are guarded by this.
     private int failures;
@@ -24,6 +30,8 @@ final class TaskStatus {
     private Report last = new Report(TaskPhase.ASSIGNED, "", TaskDetails.NONE);
 
     private record Report(TaskPhase phase, String text, TaskDetails details) {}
+
+    private record Checks(String container, TaskHealth health) {}
 
     /**
      * Creates the status of a task.
@@ -39,6 +47,16 @@ final class TaskStatus {
     /** Sets the health for the following reports. */
     synchronized void setHealth(Health now) {
         health = now;
+    }
+
+    /** Sets the checks of the task's latest container. Their probes stay on this node, and are not reported. */
+    void setChecks(String container, TaskHealth latest) {
+        checks = Optional.of(new Checks(container, latest));
+    }
+
+    /** Returns the ID and the health of the task's latest container, if it has a check. */
+    Optional<Map.Entry<String, HealthReport>> containerHealth() {
+        return checks.flatMap(latest -> latest.health().report().map(report -> Map.entry(latest.container(), report)));
     }
 
     /** Sets the exit code for the following reports. */

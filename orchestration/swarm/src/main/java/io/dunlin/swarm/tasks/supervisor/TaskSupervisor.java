@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
@@ -18,6 +19,7 @@ import io.dunlin.swarm.tasks.TaskReports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -118,6 +120,11 @@ public final class TaskSupervisor {
     /** Returns whether the task was not found. It may still be running if its runner does not implement adoption. */
     public boolean isLost() {
         return isLost;
+    }
+
+    /** Returns the ID and the health of the task's latest container, if it has a check. */
+    public Optional<Map.Entry<String, HealthReport>> containerHealth() {
+        return status.containerHealth();
     }
 
     public boolean isAlive() {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.engine.containers;
+
+import org.jspecify.annotations.NullMarked;
