@@ -213,6 +213,8 @@ paths:
                 publishRemove: {type: array, items: {type: string}}
                 tasks: {$ref: '#/components/schemas/TaskChange'}
                 rollback: {type: boolean, description: "Rolls the tasks back before any other change is applied"}
+                fullRollback: {type: boolean, description: "Restores the whole previous definition. Excludes other changes"}
+                strategy: {type: string, enum: [round-robin, least-flows, client-hash]}
                 labels: {$ref: '#/components/schemas/Labels'}
                 withoutLabels: {type: array, items: {type: string}}
                 registryAuth: {$ref: '#/components/schemas/RegistryLogin'}

@@ -185,7 +185,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
                     Labels.parse("--label", labels),
                     List.of(),
                     tasks.registryLogin(command.workload().image(), this::printNotice),
-                    AccessChange.of(allowed, allowMode).validated());
+                    AccessChange.of(allowed, allowMode).validated(),
+                    null);
             request = CreateService.of(network.orElse(null), spec, settings);
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);

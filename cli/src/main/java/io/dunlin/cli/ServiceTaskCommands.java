@@ -132,14 +132,20 @@ final class ServiceTaskCommands {
     @Command(
             name = "rollback",
             description = "Roll back a service to its previous configuration.",
-            footer = {"  overlay-node service rollback web"})
+            footer = {"  overlay-node service rollback web", "  overlay-node service rollback --full web"})
     static final class Rollback extends ConvergingCommand {
         @Mixin
         private ServiceTarget target = new ServiceTarget();
 
+        @Option(
+                names = "--full",
+                description =
+                        "Undo the whole last update, as Docker does, including labels, access rules, ports, strategy and replica count. Default: only what the tasks run.")
+        private boolean isFull;
+
         @Override
         Output execute(ControlClient node) throws IOException {
-            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service()));
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), isFull));
             return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
         }
     }

@@ -16,6 +16,7 @@ import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
 import io.dunlin.daemon.api.spec.TaskWorkload;
+import io.dunlin.lb.Strategy;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code overlay-node service update}: changes a service's tasks, labels, access rules and published ports. */
+/** {@code overlay-node service update}: changes a service's tasks, labels, access rules, strategy and ports. */
 @Command(
         name = "update",
         description = {
@@ -158,6 +159,12 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(names = "--allow-all", description = "Remove all access rules, so that the service accepts everything.")
     private boolean allowsAll;
 
+    @Option(
+            names = "--strategy",
+            paramLabel = "round-robin|least-flows|client-hash",
+            description = "Set the load-balancing strategy for new connections (swarm only). No task is restarted.")
+    private @Nullable String strategy;
+
     @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")
     private boolean rollsBack;
 
@@ -175,13 +182,22 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                 Labels.parse("--label-add", labels),
                 withoutLabels,
                 null,
-                new AccessChange(allowed, allowedAdded, allowedRemoved, allowMode, allowsAll).validated());
+                new AccessChange(allowed, allowedAdded, allowedRemoved, allowMode, allowsAll).validated(),
+                strategy == null ? null : parseStrategy(strategy));
         boolean isChanged = !change.equals(ServiceChange.NONE) || tasks.sendsRegistryLogin();
         if (rollsBack == isChanged) {
             throw new BadInput(
                     rollsBack
                             ? "--rollback cannot be combined with other changes: roll back first, then update"
                             : "nothing to update: specify --publish-add, --publish-rm, --image or another option");
+        }
+    }
+
+    private static Strategy parseStrategy(String text) {
+        try {
+            return Strategy.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
         }
     }
 
@@ -214,7 +230,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Override
     Output execute(ControlClient node) throws IOException {
         if (rollsBack) {
-            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service()));
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), false));
             return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
         }
         ServiceChange complete = tasks.sendsRegistryLogin()

@@ -53,6 +53,10 @@ final class MemoryCommands implements AutoCloseable {
         return manager.swarm();
     }
 
+    SwarmNode manager() {
+        return manager;
+    }
+
     Path socket() {
         return socket;
     }

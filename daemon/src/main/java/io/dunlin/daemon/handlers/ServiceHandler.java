@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.spec.AccessChange;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalServices;
 import io.dunlin.node.OverlayNetwork;
@@ -33,6 +34,12 @@ record ServiceHandler(ControlPlane plane, LocalServices local) {
     }
 
     ServicesReply update(UpdateService request) throws IOException {
+        if (request.fullRollback()) {
+            if (request.rollback() || !request.change().equals(ServiceChange.NONE)) {
+                throw new BadInput("fullRollback cannot be combined with other changes: roll back first, then update");
+            }
+            return reply(plane.revertService(request.network(), request.service()));
+        }
         if (request.access().equals(AccessChange.ALLOW_ALL)
                 && plane.removeOrphanedRules(request.network(), request.service())) {
             return new ServicesReply(List.of());

@@ -72,6 +72,16 @@ class AccessRequestsTest extends NodeUnderControl {
     }
 
     @Test
+    void anUpdateThatNeedsASwarmIsRefusedWithItsRules() throws IOException {
+        reload("{name: db}");
+
+        assertThat(update("'strategy':'client-hash','allowFrom':['api']")).contains("only a swarm can change");
+        assertThat(update("'fullRollback':true,'allowFrom':['api']")).contains("cannot be combined");
+        assertThat(update("'fullRollback':true")).contains("only a swarm keeps");
+        assertThat(policy()).isEqualTo(AccessPolicy.OPEN);
+    }
+
+    @Test
     void theRulesOutlastAChangeOfTheServiceButNotItsRemoval() throws IOException {
         reload("{name: db, allowFrom: [api]}");
         reload("{name: db, ports: [80], allowFrom: [api]}");

@@ -14,8 +14,10 @@ import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.lb.Strategy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.overlay.ServiceJson;
 import java.util.List;
 import java.util.Map;
@@ -81,16 +83,18 @@ public final class ServiceRequests {
         public ServiceChange change() {
             var ports = new PublishedChange(PublishedChange.parse(publish), List.of());
             return new ServiceChange(
-                    ports, tasks, labels, List.of(), registryAuth, AccessChange.of(allowFrom, allowMode));
+                    ports, tasks, labels, List.of(), registryAuth, AccessChange.of(allowFrom, allowMode), null);
         }
     }
 
     /**
-     * Updates a service's published ports, labels, access rules or task settings in one step, and returns the service.
-     * The reply is empty if {@code allowAll} has removed the rules of a service that no longer exists.
+     * Updates a service's published ports, labels, access rules, strategy or task settings in one step, and returns the
+     * service. The reply is empty if {@code allowAll} has removed the rules of a service that no longer exists.
      *
      * @param tasks the update to the task settings, or null for none; swarm only
      * @param rollback whether to roll back to the previous task specification; swarm only
+     * @param fullRollback whether to restore the whole previous definition, which excludes other changes; swarm only
+     * @param strategy the new load-balancing strategy, or null to keep it; swarm only
      */
     @Operation(name = "update-service", kind = COMMAND)
     public record UpdateService(
@@ -100,6 +104,8 @@ public final class ServiceRequests {
             List<String> publishRemove,
             @Nullable TaskChange tasks,
             boolean rollback,
+            boolean fullRollback,
+            @Nullable String strategy,
             Map<String, String> labels,
             List<String> withoutLabels,
             @Confidential @Nullable RegistryLogin registryAuth,
@@ -111,28 +117,40 @@ public final class ServiceRequests {
         }
 
         public static UpdateService of(@Nullable String network, String service, ServiceChange change) {
+            return of(network, service, change, false, false);
+        }
+
+        private static UpdateService of(
+                @Nullable String network, String service, ServiceChange change, boolean rollback, boolean isFull) {
+            Strategy strategy = change.strategy();
             return new UpdateService(
                     network,
                     service,
                     PublishedChange.format(change.ports().added()),
                     PublishedChange.format(change.ports().removed()),
                     change.tasks(),
-                    false,
+                    rollback,
+                    isFull,
+                    strategy == null ? null : strategy.text(),
                     change.labels(),
                     change.withoutLabels(),
                     change.registryAuth(),
                     change.access());
         }
 
-        public static UpdateService rollBack(@Nullable String network, String service) {
-            return new UpdateService(
-                    network, service, List.of(), List.of(), null, true, Map.of(), List.of(), null, AccessChange.NONE);
+        public static UpdateService rollBack(@Nullable String network, String service, boolean isFull) {
+            return of(network, service, ServiceChange.NONE, !isFull, isFull);
         }
 
         /** Returns the requested change, apart from the rollback. */
         public ServiceChange change() {
             var ports = new PublishedChange(PublishedChange.parse(publishAdd), PublishedChange.parse(publishRemove));
-            return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth, access);
+            try {
+                Strategy parsed = strategy == null ? null : Strategy.parse(strategy);
+                return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth, access, parsed);
+            } catch (IllegalArgumentException e) {
+                throw new BadInput(e);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static io.dunlin.swarm.TaskOption.HEALTH_INTERVAL;
 import static io.dunlin.swarm.TaskOption.HEALTH_RETRIES;
 import static io.dunlin.swarm.TaskOption.HEALTH_TIMEOUT;
 
+import io.dunlin.lb.Strategy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.ServiceDefinition;
@@ -16,13 +17,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a request sets on a new service or changes on an existing one, apart from its load balancing.
+ * Everything that a request sets on a new service or changes on an existing one, apart from a new service's load
+ * balancing.
  *
  * @param tasks the change to the task settings, or null for none
  * @param labels the labels to add or replace
  * @param withoutLabels the keys of the labels to remove
  * @param registryAuth the credentials for pulling the image, or null to keep the stored ones
  * @param access the change to the access rules
+ * @param strategy the new load-balancing strategy of an existing service, or null to keep it
  */
 public record ServiceChange(
         PublishedChange ports,
@@ -30,17 +33,18 @@ public record ServiceChange(
         Map<String, String> labels,
         List<String> withoutLabels,
         @Nullable RegistryLogin registryAuth,
-        AccessChange access) {
+        AccessChange access,
+        @Nullable Strategy strategy) {
     public static final ServiceChange NONE = of(PublishedChange.NONE, null);
 
     /** Returns a change to the published ports and the task settings only. */
     public static ServiceChange of(PublishedChange ports, @Nullable TaskChange tasks) {
-        return new ServiceChange(ports, tasks, Map.of(), List.of(), null, AccessChange.NONE);
+        return new ServiceChange(ports, tasks, Map.of(), List.of(), null, AccessChange.NONE, null);
     }
 
     /** Returns a copy with other registry credentials. */
     public ServiceChange registryAuth(@Nullable RegistryLogin other) {
-        return new ServiceChange(ports, tasks, labels, withoutLabels, other, access);
+        return new ServiceChange(ports, tasks, labels, withoutLabels, other, access, strategy);
     }
 
     /**
@@ -61,8 +65,10 @@ public record ServiceChange(
      */
     public ServiceDefinition applyTo(ServiceDefinition before) {
         String name = before.spec().name();
-        ServiceDefinition service =
-                before.published(ports.applyTo(name, before.published())).policy(access.applyTo(name, before.policy()));
+        ServiceDefinition service = before.spec(
+                        strategy == null ? before.spec() : before.spec().strategy(strategy))
+                .published(ports.applyTo(name, before.published()))
+                .policy(access.applyTo(name, before.policy()));
         try {
             return withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks));
         } catch (IllegalArgumentException e) {

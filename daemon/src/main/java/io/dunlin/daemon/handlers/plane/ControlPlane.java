@@ -42,6 +42,9 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
     ServicesReply.Service updateService(@Nullable String network, String name, ServiceChange change, boolean rollback)
             throws IOException;
 
+    /** Restores the whole definition that a service had before its last update, and returns the result. */
+    ServicesReply.Service revertService(@Nullable String network, String name) throws IOException;
+
     /**
      * Removes the access rules that a removed service has left in force. Returns false, and changes nothing, if the
      * service exists or has no rules.

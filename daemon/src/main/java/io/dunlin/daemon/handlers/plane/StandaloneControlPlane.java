@@ -93,6 +93,10 @@ public record StandaloneControlPlane(
             @Nullable String network, String name, ServiceChange change, boolean rollback) throws IOException {
         rejectTasks(change.tasks() != null || change.registryAuth() != null || rollback);
         rejectLabels(change);
+        if (change.strategy() != null) {
+            throw new BadInput("only a swarm can change the strategy of a service, and this node is not part of one:"
+                    + " remove the service and create it again");
+        }
         OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
         ServiceSpec spec = localServices.status(overlay, name).spec();
@@ -158,6 +162,12 @@ public record StandaloneControlPlane(
             overlay.policies().set(name, AccessPolicy.OPEN);
         }
         return before;
+    }
+
+    @Override
+    public ServicesReply.Service revertService(@Nullable String network, String name) {
+        throw new BadInput("only a swarm keeps the previous definition of a service, and this node is not part of one:"
+                + " undo the change with \"overlay-node service update\"");
     }
 
     private static void rejectLabels(ServiceChange change) {

@@ -80,6 +80,12 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
         return describe(isChanged ? swarm().updateService(service.network(), service.id(), change::applyTo) : service);
     }
 
+    @Override
+    public ServicesReply.Service revertService(@Nullable String network, String name) throws IOException {
+        SwarmService service = swarm().service(network, name);
+        return describe(swarm().revertService(service.id(), service.revision().index()));
+    }
+
     /** Validates a change without applying it, so that an invalid request does not roll the service back. */
     private static void validate(SwarmService service, ServiceChange change) {
         ServiceDefinition after = change.applyTo(service.definition());
