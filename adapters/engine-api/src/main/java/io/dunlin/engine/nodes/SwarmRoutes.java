@@ -85,7 +85,7 @@ public final class SwarmRoutes {
         if (availability.isPresent()) {
             host.manager().setAvailability(id, availability.get());
         }
-        apply(spec);
+        apply(spec, false);
         return Response.json(200, Json.array().textNode(id));
     }
 
@@ -154,7 +154,7 @@ public final class SwarmRoutes {
             if (host.manager().revision().index() != index) {
                 throw new SwarmException(SwarmException.Reason.OUT_OF_SEQUENCE, "update out of sequence");
             }
-            apply(spec);
+            apply(spec, true);
             if (request.flag("rotateWorkerToken")) {
                 host.administration().rotateJoinToken(SwarmRole.WORKER);
             }
@@ -165,12 +165,13 @@ public final class SwarmRoutes {
         return Response.empty(200);
     }
 
-    private void apply(SwarmSpec spec) throws IOException {
+    /** An update stores even an unchanged certificate lifetime, so that it advances the version as in Docker. */
+    private void apply(SwarmSpec spec, boolean isUpdate) throws IOException {
         SwarmAdministration administration = host.administration();
-        Optional<Duration> lifetime = spec.certificateLifetime();
-        if (lifetime.isPresent()
-                && !lifetime.get().equals(administration.settings().certificateLifetime())) {
-            administration.setCertificateLifetime(lifetime.get());
+        Duration current = administration.settings().certificateLifetime();
+        Duration lifetime = spec.certificateLifetime().orElse(current);
+        if (isUpdate || !lifetime.equals(current)) {
+            administration.setCertificateLifetime(lifetime);
         }
         if (spec.rotatesRoot()) {
             administration.rotateRoot();
