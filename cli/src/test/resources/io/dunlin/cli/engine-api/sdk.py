@@ -56,12 +56,15 @@ def specs():
         "plain": {},
         "process": dict(command="sh -c true", args=["a b"], env={"A": 1, "B": ""}, workdir="/tmp", user="1:2", tty=True),
         "flags": dict(open_stdin=True, read_only=True, init=False, isolation="default", hostname="{{.Node.ID}}"),
+        "fqdn": dict(hostname="one.example.com", init=True),
         "stop": dict(stop_signal="SIGINT", stop_grace_period=5),
         "labels": dict(labels={"a": "", "b": "c=d"}),
         "groups": dict(groups=["shrinemaidens", "youkais"], cap_add=["CAP_SYSLOG"], cap_drop=["CAP_SYSLOG"]),
         "hosts": dict(hosts={"foobar": "127.0.0.1", "baz": "192.0.2.8"}),
         "dns": dict(dns_config=types.DNSConfig(["192.0.2.53"], ["local"], ["debug"])),
         "health": dict(healthcheck=types.Healthcheck(test="true", retries=3, timeout=10**6, interval=SECOND // 2)),
+        "period": dict(healthcheck=types.Healthcheck(test="true", start_period=3 * SECOND)),
+        "selinux": dict(privileges=types.Privileges(selinux_disable=True)),
         "nohealth": dict(healthcheck=types.Healthcheck(test=["NONE"])),
         "privileges": dict(privileges=types.Privileges()),
         "volume": dict(mounts=[types.Mount("/a", "data", no_copy=True, labels={"a": "b"}), "/tmp:/b:ro", "other:/c"]),
@@ -73,6 +76,8 @@ def specs():
     templates = {
         "log": dict(log_driver=types.DriverConfig("none")),
         "resources": dict(resources=types.Resources(4000000, 3 << 30, 3500000, 2 << 30)),
+        "generic": dict(resources=types.Resources(generic_resources={"gpu": 2})),
+        "ownnode": dict(placement=["node.id==" + api.nodes()[0]["ID"]]),
         "restart": dict(restart_policy=types.RestartPolicy("any", delay=5, max_attempts=5)),
         "norestart": dict(restart_policy=types.RestartPolicy()),
         "constraints": dict(placement=["node.role == manager"]),
@@ -91,6 +96,7 @@ def specs():
         "rollback": dict(rollback_config=types.RollbackConfig(10, 5, "pause", 300000000, 0.4)),
         "legacy": dict(networks=["specs"]),
         "ports": dict(endpoint_spec=types.EndpointSpec(ports={12357: (1990, "udp"), 12562: (678,), 12563: 8080})),
+        "highport": dict(endpoint_spec=types.EndpointSpec(ports={53243: 8080})),
         "hostport": dict(endpoint_spec=types.EndpointSpec(ports={12358: (1990, None, "host")})),
         "dnsrr": dict(endpoint_spec=types.EndpointSpec("dnsrr")),
         "servicelabels": dict(labels={"a": "", "b": "c=d"}),
@@ -144,6 +150,65 @@ def service():
     return results
 
 
+def updates():
+    """Applies partial updates, which the SDK completes from the specification that it has read."""
+    first, second = (client.networks.create(name, "overlay") for name in ("first", "second"))
+
+    def template(networks=None, **options):
+        return types.TaskTemplate(types.ContainerSpec("busybox", ["true"], **options), networks=networks)
+
+    api.create_service(
+        template(labels={"a": "b"}, healthcheck=types.Healthcheck(test="true", retries=3, start_period=3 * SECOND)),
+        "partial",
+        labels={"c": "d"},
+        mode=types.ServiceMode("replicated", 0),
+        update_config=types.UpdateConfig(10, 5, "pause"),
+        networks=["first", {"Target": "second"}],
+        endpoint_spec=types.EndpointSpec(ports={12357: (1990, "udp"), 12562: (678,)}),
+    )
+    partial = client.services.get("partial")
+    steps = {
+        "labels": dict(labels={"e": "f"}),
+        "one network": dict(networks=[first.id]),
+        "other network": dict(task_template=template(), networks=[second.id]),
+        "task network": dict(task_template=template([first.id])),
+        "no health": dict(task_template=template(healthcheck={})),
+        "no container labels": dict(task_template=template(labels={})),
+        "no labels": dict(labels={}),
+        "replaced": dict(task_template=template(), name="partial", mode=partial.attrs["Spec"]["Mode"]),
+    }
+    results = {}
+    for name, options in steps.items():
+        options["fetch_current_spec"] = name != "replaced"
+        has_advanced = change(partial, lambda: api.update_service("partial", partial.version, **options))
+        spec = json.dumps(partial.attrs["Spec"]).replace(first.id, "first").replace(second.id, "second")
+        results[name] = [has_advanced, json.loads(spec)]
+    partial.remove()
+    return results
+
+
+def tasks():
+    """Finds the tasks and containers of services, and reads what is in them."""
+    secret = client.secrets.create(name="given", data="秘密")
+    config = client.configs.create(name="given", data="設定")
+    files = dict(secrets=[types.SecretReference(secret.id, "given")], configs=[types.ConfigReference(config.id, "given")])
+    reader = client.services.create("busybox", SLEEP, name="reader", mode=types.ServiceMode("global"), **files)
+    brief = client.services.create("busybox", ["echo", "bye"], name="brief")
+    absent = client.services.create("busybox", name="absent", constraints=["node.role==worker"])
+    until(lambda: client.containers.list(filters={"name": "reader"}, ignore_removed=True))
+    (container,) = client.containers.list(filters={"name": "reader"})
+    results = {"files": container.exec_run("cat /run/secrets/given /given").output.decode(), "spec": reader.attrs["Spec"]}
+    until(lambda: b"bye\n" in b"".join(brief.logs(stdout=True)))
+    until(absent.tasks)
+    results["owners"] = [[task["ServiceID"] == each.id for task in each.tasks()] for each in (reader, absent)]
+    change(absent, lambda: absent.scale(5))
+    until(lambda: {task["Slot"] for task in absent.tasks()} == {1, 2, 3, 4, 5})
+    results["prefix"] = [each.name for each in client.services.list(filters={"name": "rea"})]
+    for each in (reader, brief, absent, secret, config):
+        each.remove()
+    return results
+
+
 def stored(collection, path):
     """Covers secrets or configs. The SDK has no call that updates them."""
     item = collection.create(name="a.b_c-d", data="東方".encode(), labels={"a": "b"})
@@ -161,6 +226,8 @@ def stored(collection, path):
     results["stale"] = status(update, {}, first)
     for key, value in (("name", "A.b"), ("label", "c="), ("label", "a")):
         results[f"{key} {value}"] = [each.name for each in collection.list(filters={key: value})]
+    if path == "/secrets":  # Docker has this filter only for secrets.
+        results["names"] = [len(collection.list(filters={"names": name})) for name in (item.name, "a.b")]
     results["empty"] = status(collection.create, name="empty", data=b"")
     item.remove()
     results["removed"] = [status(item.reload), status(item.remove)]
@@ -214,14 +281,38 @@ def swarm():
     return results
 
 
+def init():
+    """Leaves the swarm, and initializes one with each group of options."""
+    groups = {
+        "plain": {},
+        "pool": dict(default_addr_pool=["10.20.0.0/16", "10.30.0.0/16"], subnet_size=28, data_path_addr="127.0.0.1"),
+        "ca": dict(swarm_spec=api.create_swarm_spec(node_cert_expiry=7776000 * SECOND, ca_force_rotate=6 * 10**12)),
+        "raft": dict(swarm_spec=api.create_swarm_spec(snapshot_interval=5000, log_entries_for_slow_followers=1200)),
+        "autolock": dict(swarm_spec=api.create_swarm_spec(autolock_managers=True)),
+    }
+    results = {}
+    for name, options in groups.items():
+        api.leave_swarm(force=True)
+        results[name] = status(api.init_swarm, "127.0.0.1", "0.0.0.0:12377", **options)
+        if results[name] == "ok" and name not in ("raft", "autolock"):
+            shown = api.inspect_swarm()
+            results[name + " shows"] = {key: shown[key] for key in ("Spec", "DefaultAddrPool", "SubnetSize")}
+            results[name + " twice"] = status(api.init_swarm, "127.0.0.1", "0.0.0.0:12378")
+    results["left"] = [api.leave_swarm(force=True), status(api.inspect_swarm), api.leave_swarm(force=True)]
+    return results
+
+
 SCENARIOS = {
     "specs": specs,
     "service": service,
+    "updates": updates,
+    "tasks": tasks,
     "secret": lambda: stored(client.secrets, "/secrets"),
     "config": lambda: stored(client.configs, "/configs"),
     "network": network,
     "node": node,
     "swarm": swarm,
+    "init": init,
 }
 
 print(json.dumps(SCENARIOS[sys.argv[1]]()))
