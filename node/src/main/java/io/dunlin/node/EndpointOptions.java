@@ -17,7 +17,8 @@ public final class EndpointOptions {
      * The default options: no egress gateway, no address reservation, no DNS interception, no labels, and a device that the node
      * configures itself.
      */
-    public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of());
+    public static final EndpointOptions DEFAULT =
+            new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of(), false);
 
     private final Gateway gateway;
     private final @Nullable String looseDevice;
@@ -25,6 +26,7 @@ public final class EndpointOptions {
     private final boolean isAnsweredAnywhere;
     private final boolean isIsolated;
     private final Map<String, String> labels;
+    private final boolean outlivesNode;
 
     private enum Gateway {
         NONE,
@@ -38,13 +40,15 @@ public final class EndpointOptions {
             @Nullable String reservation,
             boolean isAnsweredAnywhere,
             boolean isIsolated,
-            Map<String, String> labels) {
+            Map<String, String> labels,
+            boolean outlivesNode) {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
         this.isAnsweredAnywhere = isAnsweredAnywhere;
         this.isIsolated = isIsolated;
         this.labels = labels;
+        this.outlivesNode = outlivesNode;
     }
 
     /**
@@ -54,13 +58,14 @@ public final class EndpointOptions {
      * reachable addresses.
      */
     public EndpointOptions gateway() {
-        return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
+        return new EndpointOptions(
+                Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
     }
 
     /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
         return new EndpointOptions(
-                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
+                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
     }
 
     /**
@@ -72,7 +77,13 @@ public final class EndpointOptions {
      */
     public EndpointOptions looseDevice(String name) {
         return new EndpointOptions(
-                gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated, labels);
+                gateway,
+                Objects.requireNonNull(name),
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                outlivesNode);
     }
 
     /**
@@ -81,7 +92,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
-        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels);
+        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
     }
 
     /**
@@ -91,7 +102,7 @@ public final class EndpointOptions {
      * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
-        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels);
+        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels, outlivesNode);
     }
 
     /**
@@ -99,7 +110,21 @@ public final class EndpointOptions {
      * they do not reach it. Published ports, the egress gateway and the workload's other networks keep working.
      */
     public EndpointOptions isolated() {
-        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels);
+        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, outlivesNode);
+    }
+
+    /**
+     * Declares that the workload keeps running while its node restarts. In a multicast network, its device then stays
+     * in its namespace when the node is closed or killed, because Linux ties group memberships to a device. The next
+     * node takes the device over when it attaches the workload with the same addresses. Closing the endpoint or its
+     * network still deletes the device. This has no effect in the node's own network namespace.
+     */
+    public EndpointOptions outlivingNode() {
+        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, true);
+    }
+
+    boolean outlivesNode() {
+        return outlivesNode;
     }
 
     /**
@@ -124,7 +149,13 @@ public final class EndpointOptions {
      */
     public EndpointOptions labels(Map<String, String> labels) {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, EndpointLabels.checked(labels));
+                gateway,
+                looseDevice,
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                EndpointLabels.checked(labels),
+                outlivesNode);
     }
 
     /** Returns the endpoint's labels, as an immutable map. */
@@ -176,12 +207,13 @@ public final class EndpointOptions {
                 && Objects.equals(reservation, that.reservation)
                 && isAnsweredAnywhere == that.isAnsweredAnywhere
                 && isIsolated == that.isIsolated
+                && outlivesNode == that.outlivesNode
                 && labels.equals(that.labels);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels);
+        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
     }
 
     @Override
@@ -196,6 +228,7 @@ public final class EndpointOptions {
                 + (reservation == null ? "" : ", reservation " + reservation)
                 + (isAnsweredAnywhere ? ", answered anywhere" : "")
                 + (isIsolated ? ", isolated" : "")
+                + (outlivesNode ? ", outliving its node" : "")
                 + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels));
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.multicast.GroupDirectory;
 import io.dunlin.node.multicast.GroupMember;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * multicast stages exist only once the node has had a multicast network. Guarded by the node's lock, except where noted.
  */
 final class NodeMulticast {
+    private static final PrintableLog LOG = PrintableLog.of(NodeMulticast.class);
+
     private final NodeContext node;
     private final GroupDirectory directory;
     private volatile @Nullable GroupSnooper snooper;
@@ -59,6 +62,12 @@ final class NodeMulticast {
         }
         started.start();
         snooper = started;
+        try {
+            // Docker moves the device of a container that stops back to the host, where nobody will resume it.
+            node.platform().deleteAbandonedDevices();
+        } catch (IOException e) {
+            LOG.warn("node {}: cannot delete the devices of stopped containers: {}", node.name(), e.getMessage());
+        }
     }
 
     /**
@@ -85,6 +94,25 @@ final class NodeMulticast {
         return true;
     }
 
+    /** Makes a new device persistent if its workload's memberships must survive a restart of the node. Thread-safe. */
+    void persist(OverlayNetwork network, EndpointSpec spec, EndpointOptions options, PacketDevice device)
+            throws IOException {
+        if (!network.options().hasMulticast() || !options.outlivesNode() || device instanceof MemoryDevice) {
+            return;
+        }
+        if (options.looseDevice().isPresent()
+                || !node.platform().namespaceInfo(spec.place()).namespace().equals(node.namespace())) {
+            node.platform().persist(device, network.spec(), spec);
+        }
+    }
+
+    /** Leaves an endpoint's persistent device to the next node. Call this only when the node is being closed. */
+    void keepDevice(Endpoint endpoint) {
+        if (endpoint.options().outlivesNode()) {
+            node.platform().keep(endpoint.device());
+        }
+    }
+
     /** Returns the groups of a new endpoint. An ingress endpoint takes no part in multicast. */
     MulticastGroups groupsOf(OverlayNetwork network, EndpointSpec spec, PacketDevice device) {
         boolean isMember =
@@ -105,6 +133,9 @@ final class NodeMulticast {
             directory.attach(member);
             if (!(endpoint.device() instanceof MemoryDevice)) {
                 directory.startQuerying(member, node.nanoClock().getAsLong());
+                if (endpoint.options().outlivesNode()) {
+                    directory.queryAtStartup(member, node.nanoClock().getAsLong());
+                }
             }
         }
     }

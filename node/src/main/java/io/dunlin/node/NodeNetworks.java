@@ -154,6 +154,7 @@ final class NodeNetworks {
     void close() throws IOException {
         IOException failure = null;
         for (OverlayNetwork network : new ArrayList<>(networks.values()).reversed()) {
+            network.endpoints().forEach(network.node().multicast()::keepDevice);
             try {
                 network.closeWithoutDraining();
             } catch (IOException e) {

@@ -307,6 +307,7 @@ public final class OverlayNetwork implements AutoCloseable {
         // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
         PacketDevice device = node.devices().open(spec, endpoint, options, mtu);
         try {
+            node.multicast().persist(this, endpoint, options, device);
             return attachWith(endpoint, options, device, node.multicast().addRoutes(this, endpoint, options));
         } catch (IOException | RuntimeException e) {
             node.devices().release(device);

@@ -17,6 +17,7 @@ import java.util.Optional;
  *   <li>Each network's DNS server resolves the names of all the workload's networks, and of no other. In-memory
  *       endpoints share no namespace, so each resolves only the names of its own network.
  *   <li>Once an endpoint is a backend, its replies to external clients leave through its own device.
+ *   <li>The workload may {@linkplain EndpointOptions#outlivingNode outlive its node}.
  * </ul>
  */
 public final class WorkloadEndpoints implements AutoCloseable {
@@ -88,9 +89,8 @@ public final class WorkloadEndpoints implements AutoCloseable {
         }
         boolean hasDefaultRoute = !network.spec().isInternal()
                 && networks.stream().limit(index).allMatch(each -> each.spec().isInternal());
-        return network.attach(
-                spec.device(DEVICE_PREFIX + index),
-                hasDefaultRoute ? EndpointOptions.DEFAULT.gateway() : EndpointOptions.DEFAULT);
+        EndpointOptions options = EndpointOptions.DEFAULT.outlivingNode();
+        return network.attach(spec.device(DEVICE_PREFIX + index), hasDefaultRoute ? options.gateway() : options);
     }
 
     /** Returns the endpoints, in the order of the networks. */

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.multicast.MembershipReport.Change;
@@ -193,6 +194,68 @@ class MulticastNamespaceTest {
         assertThat(lab.ip("both", "route", "get", "239.1.2.3")).contains("dev other0");
         lab.ip("both", "link", "set", "dunlin0", "up");
         await(() -> lab.ip("both", "route", "get", "239.1.2.3").contains("dev dunlin0"));
+    }
+
+    private Endpoint attachOutliving(OverlayNetwork network, int number) throws IOException {
+        return network.attach(
+                EndpointSpec.named("task")
+                        .address("10.0.0." + number)
+                        .address("fd00::" + number)
+                        .service("web")
+                        .namespace(lab.path("task").toString()),
+                EndpointOptions.DEFAULT.gateway().outlivingNode());
+    }
+
+    @Test
+    void aWorkloadThatOutlivesItsNodeKeepsItsGroups() throws Exception {
+        lab.namespace("task");
+        Endpoint before = attachOutliving(start(1), 3);
+        List<Process> receivers = List.of(listen("task", GROUPS));
+        awaitGroups(before, GROUPS);
+        nodes.removeLast().close();
+
+        OverlayNetwork network = start(2);
+        Endpoint after = attachOutliving(network, 3);
+        awaitGroups(after, GROUPS);
+        attach(network, "sender", 2);
+        send("sender", "239.1.2.3", 100, 0);
+        assertHeard(receivers, "10.0.0.2", 100);
+        send("sender", "ff05::123", 200, 0);
+        assertHeard(receivers, "fd00::2", 200);
+        assertThat(lab.ip("task", "rule")).contains("from 10.0.0.3");
+
+        after.close();
+        assertThat(lab.ip("task", "link")).doesNotContain("dunlin0");
+    }
+
+    @Test
+    void aDeviceIsReplacedIfItHasOtherAddressesAndLeftAloneIfItIsInUse() throws Exception {
+        lab.namespace("task");
+        attachOutliving(start(1), 3);
+        OverlayNetwork next = start(2);
+        assertThatThrownBy(() -> attachOutliving(next, 4)).hasMessageContaining("EEXIST");
+        nodes.removeFirst().close();
+        assertThat(lab.ip("task", "address")).contains("10.0.0.3/24");
+
+        attachOutliving(next, 4);
+        assertThat(lab.ip("task", "address")).contains("10.0.0.4/24").doesNotContain("10.0.0.3/24");
+    }
+
+    @Test
+    void aDeviceThatWasLeftOnTheHostIsDeleted() throws Exception {
+        lab.host("h1", "192.168.39.1/24").namespace("box");
+        NodeConfig config = NodeConfig.named("a").dataPath("192.168.39.1").underlayMtu(1500);
+        EndpointSpec spec = EndpointSpec.named("box").address("10.0.0.2").namespace(lab.path("box") + "");
+        EndpointOptions options = EndpointOptions.DEFAULT.looseDevice("loose0").outlivingNode();
+        NetworkNamespace host = NetworkNamespace.of(lab.path("h1"));
+        try (OverlayNode first = hosts.start("h1", config)) {
+            host.call(() -> first.network(NETWORK, MULTICAST).attach(spec, options));
+        }
+        assertThat(lab.ip("h1", "link")).contains("loose0");
+
+        OverlayNode second = hosts.start("h1", config);
+        host.call(() -> second.network(NETWORK, MULTICAST));
+        assertThat(lab.ip("h1", "link")).doesNotContain("loose0");
     }
 
     @Test

@@ -161,8 +161,10 @@ final class Containers {
     }
 
     private static EndpointOptions options(Attachment joined, OverlayNetwork overlay) {
-        EndpointOptions options =
-                EndpointOptions.DEFAULT.reservation(joined.reservation()).answeredAnywhere();
+        EndpointOptions options = EndpointOptions.DEFAULT
+                .reservation(joined.reservation())
+                .answeredAnywhere()
+                .outlivingNode();
         options = joined.isIsolated() ? options.isolated() : options;
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }

@@ -156,6 +156,11 @@ public final class GroupDirectory implements RowConsumer {
         member.memberships().startQuerying(nowNanos);
     }
 
+    /** Queries an endpoint at once, because it may have joined its groups before this node started. */
+    public synchronized void queryAtStartup(GroupMember member, long nowNanos) {
+        member.memberships().queryAtStartup(nowNanos);
+    }
+
     /** Removes the memberships whose reports have expired, and returns the endpoints that are due for a query. */
     synchronized List<GroupMember> runTimers(long nowNanos) {
         attached.forEach(member -> reconcile(member, member.memberships().expire(nowNanos)));

@@ -22,9 +22,13 @@ final class Memberships {
     /** How long a host has to confirm a group after it has blocked a source. */
     static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final int STARTUP_QUERIES = 3;
+    private static final Duration STARTUP_QUERY_INTERVAL = Duration.ofSeconds(2);
+
     private final Map<IpAddress, Group> groups = new HashMap<>();
     private boolean isSnooped;
     private long nextQueryNanos;
+    private int startupQueries;
 
     /** Whether a report has been refused since the last query because the endpoint has too many groups. */
     private boolean hasOverflowed;
@@ -100,12 +104,20 @@ final class Memberships {
         }
     }
 
+    /** Schedules a few queries in quick succession, the first of them now (RFC 3376 section 8.7). */
+    void queryAtStartup(long nowNanos) {
+        isSnooped = true;
+        nextQueryNanos = nowNanos;
+        startupQueries = STARTUP_QUERIES;
+    }
+
     /** Returns whether a query is due, and if so schedules the next one. */
     boolean takeQuery(long nowNanos) {
         if (!isSnooped || nowNanos - nextQueryNanos < 0) {
             return false;
         }
-        nextQueryNanos = nowNanos + QUERY_INTERVAL.toNanos();
+        startupQueries = Math.max(0, startupQueries - 1);
+        nextQueryNanos = nowNanos + (startupQueries > 0 ? STARTUP_QUERY_INTERVAL : QUERY_INTERVAL).toNanos();
         hasOverflowed = false; // The response sets it again if the host still has too many groups.
         return true;
     }

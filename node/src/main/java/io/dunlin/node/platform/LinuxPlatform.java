@@ -61,7 +61,9 @@ final class LinuxPlatform implements Platform {
     @Override
     public PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads)
             throws IOException {
-        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads).namespace(namespace(endpoint.place()));
+        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads)
+                .namespace(namespace(endpoint.place()))
+                .resume(identity(network, endpoint));
         for (IpAddress address : endpoint.addresses()) {
             tun.address(address, network.subnetOf(address).orElseThrow().prefix());
         }
@@ -84,6 +86,29 @@ final class LinuxPlatform implements Platform {
     public PacketDevice openLooseDevice(NetworkSpec network, String name, int mtu, int workers, boolean offloads)
             throws IOException {
         return tun(name, network, mtu, workers, offloads).down().open();
+    }
+
+    private static String identity(NetworkSpec network, EndpointSpec endpoint) {
+        return network.vni() + " " + network.subnets() + " " + endpoint.addresses();
+    }
+
+    @Override
+    public void persist(PacketDevice device, NetworkSpec network, EndpointSpec endpoint) throws IOException {
+        if (device instanceof TunDevice tun) {
+            tun.persist(identity(network, endpoint));
+        }
+    }
+
+    @Override
+    public void keep(PacketDevice device) {
+        if (device instanceof TunDevice tun) {
+            tun.keep();
+        }
+    }
+
+    @Override
+    public void deleteAbandonedDevices() throws IOException {
+        TunDevice.deleteAbandoned();
     }
 
     @Override

@@ -83,6 +83,18 @@ public interface Platform {
         throw new IOException("device " + name + ": this platform does not support moving devices between namespaces");
     }
 
+    /**
+     * Makes a device that has just been opened outlive this process. {@link #openDevice} takes it over for an endpoint
+     * with the same network and addresses.
+     */
+    default void persist(PacketDevice device, NetworkSpec network, EndpointSpec endpoint) throws IOException {}
+
+    /** Makes a device stay in place when it is closed, if it was passed to {@link #persist}. */
+    default void keep(PacketDevice device) {}
+
+    /** Deletes the persistent devices in the node's own network namespace that no process has open. */
+    default void deleteAbandonedDevices() throws IOException {}
+
     /** Returns the name of an endpoint's device in the workload's namespace. */
     default String interfaceName(PacketDevice device) throws IOException {
         return device.name();

@@ -3,6 +3,8 @@ package io.dunlin.vxlan.io.linux;
 import static io.dunlin.vxlan.io.linux.NetlinkRequest.*;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,8 @@ final class Link {
     private static final int IFLA_IFNAME = 3;
     private static final int IFLA_MTU = 4;
     private static final int IFLA_TXQLEN = 13;
+    private static final int IFLA_IFALIAS = 20;
+    private static final int IFLA_CARRIER = 33;
     private static final int IFLA_GSO_MAX_SEGS = 40;
     private static final int IFLA_GSO_MAX_SIZE = 41;
     private static final int IFLA_AF_SPEC = 26;
@@ -71,6 +75,32 @@ final class Link {
             throw new LinuxException("find interface", name, Errno.ENODEV);
         }
         return new Link(socket, name, index);
+    }
+
+    /** Returns the alias of an interface that has no carrier, or an empty string if there is no such interface. */
+    static String aliasWithoutCarrier(NetlinkSocket socket, String name) throws LinuxException {
+        try {
+            var _ = named(socket, name);
+        } catch (LinuxException e) {
+            if (e.errno() == Errno.ENODEV) {
+                return "";
+            }
+            throw e;
+        }
+        byte[] alias = socket.linkAttribute(IFLA_IFALIAS);
+        boolean hasCarrier = !Arrays.equals(socket.linkAttribute(IFLA_CARRIER), new byte[] {0});
+        return hasCarrier || alias.length == 0 ? "" : new String(alias, 0, alias.length - 1, StandardCharsets.UTF_8);
+    }
+
+    void setAlias(String alias) throws LinuxException {
+        change().attribute(IFLA_IFALIAS, alias);
+        socket.exchange("set alias", "of " + name);
+    }
+
+    /** Deletes the interface. This object must not be used afterwards. */
+    void delete() throws LinuxException {
+        socket.request().begin(NetlinkRequest.RTM_DELLINK, 0).link(index, 0, 0);
+        socket.exchange("delete interface", name);
     }
 
     int index() {

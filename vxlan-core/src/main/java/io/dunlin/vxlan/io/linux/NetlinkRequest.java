@@ -19,6 +19,7 @@ final class NetlinkRequest {
 
     // Message types
     static final short RTM_NEWLINK = 16;
+    static final short RTM_DELLINK = 17;
     static final short RTM_GETLINK = 18;
     static final short RTM_NEWADDR = 20;
     static final short RTM_NEWROUTE = 24;

@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,9 @@ final class NetlinkSocket implements AutoCloseable {
             new NetlinkRequest(requestMemory.asByteBuffer().order(ByteOrder.nativeOrder()));
     private final int socket;
     private int sequence;
+
+    /** The attributes of the interface that was last described. */
+    private ByteBuffer linkAttributes = ByteBuffer.allocate(0);
 
     private NetlinkSocket(int socket) {
         this.socket = socket;
@@ -103,6 +107,9 @@ final class NetlinkSocket implements AutoCloseable {
                     throw new LinuxException(operation, object, -error, detail(start, end, flags));
                 } else if (type == NetlinkRequest.RTM_NEWLINK && messageLength >= NetlinkRequest.HEADER_SIZE + 16) {
                     described = responses.getInt(start + NetlinkRequest.HEADER_SIZE + INDEX_IN_LINK);
+                    var attributes = new byte[messageLength - NetlinkRequest.HEADER_SIZE - 16];
+                    responses.get(end - attributes.length, attributes);
+                    linkAttributes = ByteBuffer.wrap(attributes).order(ByteOrder.nativeOrder());
                 } else if (type == NetlinkRequest.RTM_NEWROUTE && messageLength >= NetlinkRequest.HEADER_SIZE + 12) {
                     described = responses.get(start + NetlinkRequest.HEADER_SIZE + TYPE_IN_ROUTE);
                 }
@@ -110,6 +117,22 @@ final class NetlinkSocket implements AutoCloseable {
             }
         }
         throw new LinuxException(operation, object, Errno.EPROTO);
+    }
+
+    /** Returns an attribute of the interface that the kernel has last described, or no bytes if it has none. */
+    byte[] linkAttribute(int type) {
+        int at = 0;
+        while (at + 4 <= linkAttributes.limit()) {
+            int bytes = Short.toUnsignedInt(linkAttributes.getShort(at));
+            if (bytes < 4 || at + bytes > linkAttributes.limit()) {
+                break;
+            }
+            if (linkAttributes.getShort(at + 2) == type) {
+                return Arrays.copyOfRange(linkAttributes.array(), at + 4, at + bytes);
+            }
+            at += (bytes + 3) & ~3;
+        }
+        return new byte[0];
     }
 
     /**

@@ -88,7 +88,13 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
                             .route(Sockaddr.family(address), 0, 0, RTPROT_STATIC, scope, RTN_UNICAST)
                             .attribute(RTA_OIF, index)
                             .attribute(RTA_TABLE, FIRST_TABLE + index);
-                    netlink.exchange("add default route", "for replies from " + address + ", dev " + device);
+                    try {
+                        netlink.exchange("add default route", "for replies from " + address + ", dev " + device);
+                    } catch (LinuxException e) {
+                        if (e.errno() != Errno.EEXIST) { // A persistent device keeps its routes.
+                            throw e;
+                        }
+                    }
                     rule(netlink, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, address)
                             .attribute(FRA_TABLE, FIRST_TABLE + index);
                     netlink.exchange("add rule", "from " + address);

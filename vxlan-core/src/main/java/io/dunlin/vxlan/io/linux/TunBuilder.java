@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class TunBuilder {
     private int queues = 1;
     private TunDevice.Offloads offloads = TunDevice.Offloads.TCP_AND_UDP;
     private boolean isDown;
+    private @Nullable String identity;
 
     TunBuilder(String name) {
         boolean isValid = !name.isEmpty() && name.length() <= MAX_NAME && !name.equals(".") && !name.equals("..");
@@ -125,6 +127,15 @@ public final class TunBuilder {
         return this;
     }
 
+    /**
+     * Takes over the device of this name in another namespace, if it was made {@linkplain TunDevice#persist persistent}
+     * with this identity and no process has it open. Such a device with another identity is replaced.
+     */
+    public TunBuilder resume(String identity) {
+        this.identity = identity;
+        return this;
+    }
+
     /** Leaves the device down, so that another program can move and configure it. Routes are not added in that case. */
     public TunBuilder down() {
         this.isDown = true;
@@ -186,19 +197,45 @@ public final class TunBuilder {
             }
         }
         if (namespace.equals(NetworkNamespace.current())) {
-            return configured(TunDevice.create(name, name, namespace, offloads, queues), this::configure);
+            return configured(
+                    TunDevice.create(name, name, namespace, offloads, queues), device -> configure(device, false));
         }
-        // Fail early, before creating the device, if the network namespace cannot be entered.
-        namespace.call(() -> true);
+        // This also fails early, before creating the device, if the network namespace cannot be entered.
+        Optional<TunDevice> resumed = namespace.call(this::reopen);
+        if (resumed.isPresent()) {
+            return resumed.get();
+        }
         return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);
             }
             namespace.call(() -> {
-                configure(device);
+                configure(device, false);
                 return true;
             });
         });
+    }
+
+    private Optional<TunDevice> reopen() throws IOException {
+        if (identity == null || !AbandonedTuns.claim(name, AbandonedTuns.alias(identity, queues))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                configured(TunDevice.reopen(name, namespace, offloads, queues), device -> configure(device, true)));
+    }
+
+    private interface Addition {
+        void run() throws LinuxException;
+    }
+
+    private static void add(boolean mayExist, Addition addition) throws LinuxException {
+        try {
+            addition.run();
+        } catch (LinuxException e) {
+            if (!mayExist || e.errno() != Errno.EEXIST) {
+                throw e;
+            }
+        }
     }
 
     private interface Step {
@@ -218,7 +255,7 @@ public final class TunBuilder {
     }
 
     /** Configures the device. Must run in the device's namespace. */
-    private void configure(TunDevice device) throws LinuxException {
+    private void configure(TunDevice device, boolean isResumed) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
             var link = Link.named(netlink, device.name());
             link.disableAddressGeneration();
@@ -232,14 +269,14 @@ public final class TunBuilder {
                 keepIpv6Addresses();
             }
             for (var address : addresses) {
-                link.addAddress(address.address, address.prefixLength);
+                add(isResumed, () -> link.addAddress(address.address, address.prefixLength));
             }
             if (isDown) {
                 return;
             }
             link.setUp();
             for (var route : routes) { // the kernel rejects routes through a device that is down
-                link.addRoute(route.destination, route.prefixLength, route.gateway);
+                add(isResumed, () -> link.addRoute(route.destination, route.prefixLength, route.gateway));
             }
             for (var address : addresses) {
                 if (!address.address.isIpv4()) {

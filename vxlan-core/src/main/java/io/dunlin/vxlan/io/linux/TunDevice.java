@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * A Linux TUN device, which exchanges packets with the workload in the device's network namespace. The device exists as
- * long as this object is open.
+ * long as this object is open, unless it is made {@linkplain #persist persistent}.
  *
  * <p>The device is created in the caller's namespace under a kernel-assigned name, and then moved to the target
  * namespace. The reason is that an open descriptor pins the namespace in which it was opened, and the workload's
@@ -39,6 +39,7 @@ public final class TunDevice implements PacketDevice {
 
     // linux/if_tun.h
     private static final long TUNSETIFF = 0x400454ca; // _IOW('T', 202, int), the same number on x86-64 and aarch64
+    private static final long TUNSETPERSIST = 0x400454cb; // _IOW('T', 203, int); the argument is a value
     private static final short IFF_TUN = 0x0001;
     /**
      * The flag that creates a multi-queue TUN device, with one descriptor per queue. The kernel steers a flow to the
@@ -106,6 +107,10 @@ public final class TunDevice implements PacketDevice {
 
     private int descriptor;
 
+    // Guarded by this.
+    private boolean isPersistent;
+    private boolean isKept;
+
     /**
      * The queues of a multi-queue device. Only the instance for the first queue lists all of them; every other instance
      * lists only itself.
@@ -150,10 +155,26 @@ public final class TunDevice implements PacketDevice {
      */
     static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads requested, int queues)
             throws LinuxException {
+        return open(createAs, IFF_TUN_EXCL, name, namespace, requested, queues);
+    }
+
+    /** Opens a persistent device in the calling thread's namespace, which then exists until the device is closed. */
+    static TunDevice reopen(String name, NetworkNamespace namespace, Offloads requested, int queues)
+            throws LinuxException {
+        TunDevice device = open(name, 0, name, namespace, requested, queues);
+        synchronized (device) {
+            device.isPersistent = true;
+        }
+        return device;
+    }
+
+    private static TunDevice open(
+            String createAs, int exclusive, String name, NetworkNamespace namespace, Offloads requested, int queues)
+            throws LinuxException {
         int kind = IFF_TUN | IFF_NO_PI | (queues > 1 ? IFF_MULTI_QUEUE : 0);
         var all = new ArrayList<TunDevice>(queues);
         try {
-            all.add(openQueue(createAs, kind | IFF_TUN_EXCL, name, namespace, requested));
+            all.add(openQueue(createAs, kind | exclusive, name, namespace, requested));
             while (all.size() < queues) {
                 all.add(openQueue(all.getFirst().createdAs, kind, name, namespace, requested));
             }
@@ -384,8 +405,44 @@ public final class TunDevice implements PacketDevice {
         return traffic.snapshot();
     }
 
+    /**
+     * Makes the device outlive this process, so that its workload keeps its routes and multicast memberships until
+     * another process {@linkplain TunBuilder#resume resumes} it. {@link #close} still deletes the device, unless
+     * {@link #keep} is called first. Thread-safe; call it before another program moves the device.
+     *
+     * @param identity any text that differs between devices that cannot replace each other
+     */
+    public synchronized void persist(String identity) throws IOException {
+        namespace.call(() -> {
+            try (var netlink = NetlinkSocket.open()) {
+                Link.named(netlink, name).setAlias(AbandonedTuns.alias(identity, queues.length));
+            }
+            return true;
+        });
+        LinuxException.check(setPersistent(true), "TUNSETPERSIST", toString());
+        isPersistent = true;
+    }
+
+    /** Makes {@link #close} leave the device in place if it is {@linkplain #persist persistent}. Thread-safe. */
+    public synchronized void keep() {
+        isKept = true;
+    }
+
+    /** Deletes the persistent devices in the calling thread's network namespace that no process has open. */
+    public static void deleteAbandoned() throws IOException {
+        AbandonedTuns.deleteAll();
+    }
+
+    private int setPersistent(boolean isOn) {
+        return FileCalls.ioctl(new CallState(), descriptor, TUNSETPERSIST, MemorySegment.ofAddress(isOn ? 1 : 0));
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (isPersistent && !isKept) {
+            var _ = setPersistent(false); // This fails only if the device has been deleted already.
+        }
+        isPersistent = false;
         for (TunDevice queue : queues) {
             queue.closeDescriptor();
         }
