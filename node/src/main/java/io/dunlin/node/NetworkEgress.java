@@ -51,7 +51,7 @@ final class NetworkEgress {
             open(endpoint);
             return endpoint;
         }
-        NamespaceInfo namespaceInfo = node.platform().namespaceInfo(endpoint.place());
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
         if (namespaceInfo.equals(NamespaceInfo.NONE)) { // there is no routing table to configure
             open(endpoint);
             return endpoint;
@@ -73,10 +73,15 @@ final class NetworkEgress {
         if (options.looseDevice().isPresent()) {
             return endpoint;
         }
-        NamespaceInfo namespaceInfo = node.platform().namespaceInfo(endpoint.place());
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
         boolean isUnmanaged = namespaceInfo.equals(NamespaceInfo.NONE)
                 || namespaceInfo.namespace().equals(node.namespace());
         return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
+    }
+
+    /** Disregards the routes of a device that an earlier node has left, because that device may be replaced. */
+    private NamespaceInfo namespaceOf(EndpointSpec endpoint) throws IOException {
+        return node.platform().namespaceInfo(endpoint.place(), endpoint.device());
     }
 
     private static EndpointSpec withDefaultRoutes(EndpointSpec endpoint, boolean yields, NamespaceInfo namespaceInfo) {

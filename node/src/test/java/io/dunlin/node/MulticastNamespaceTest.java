@@ -196,14 +196,16 @@ class MulticastNamespaceTest {
         await(() -> lab.ip("both", "route", "get", "239.1.2.3").contains("dev dunlin0"));
     }
 
+    private EndpointSpec task(int number) {
+        return EndpointSpec.named("task")
+                .address("10.0.0." + number)
+                .address("fd00::" + number)
+                .service("web")
+                .namespace(lab.path("task").toString());
+    }
+
     private Endpoint attachOutliving(OverlayNetwork network, int number) throws IOException {
-        return network.attach(
-                EndpointSpec.named("task")
-                        .address("10.0.0." + number)
-                        .address("fd00::" + number)
-                        .service("web")
-                        .namespace(lab.path("task").toString()),
-                EndpointOptions.DEFAULT.gateway().outlivingNode());
+        return network.attach(task(number), EndpointOptions.DEFAULT.gateway().outlivingNode());
     }
 
     @Test
@@ -239,6 +241,17 @@ class MulticastNamespaceTest {
 
         attachOutliving(next, 4);
         assertThat(lab.ip("task", "address")).contains("10.0.0.4/24").doesNotContain("10.0.0.3/24");
+    }
+
+    @Test
+    void aDeviceThatIsReplacedGetsItsDefaultRoutesAgain() throws Exception {
+        lab.namespace("task");
+        attachOutliving(start(1), 3);
+        nodes.removeLast().close();
+
+        start(2).attach(task(4), EndpointOptions.DEFAULT.gatewayUnlessRouted().outlivingNode());
+        assertThat(lab.ip("task", "-4", "route")).contains("default dev dunlin0");
+        assertThat(lab.ip("task", "-6", "route")).contains("default dev dunlin0");
     }
 
     @Test

@@ -201,10 +201,10 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
-    public NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
+    public NamespaceInfo namespaceInfo(EndpointSpec.Place place, String ignoredDevice) throws IOException {
         return place instanceof EndpointSpec.Place.InMemory
                 ? NamespaceInfo.NONE
-                : callInNamespace(place, NamespaceInfo::read);
+                : callInNamespace(place, () -> NamespaceInfo.read(ignoredDevice));
     }
 
     @Override

@@ -22,13 +22,21 @@ public record NamespaceInfo(String namespace, boolean hasIpv4Route, boolean hasI
 
     private static final int HEXADECIMAL = 16;
 
-    /** Reads the identity and default routes of the calling thread's network namespace. */
-    public static NamespaceInfo read() throws IOException {
+    /**
+     * Reads the identity and default routes of the calling thread's network namespace.
+     *
+     * @param ignoredDevice the interface whose routes do not count, or an empty string
+     */
+    static NamespaceInfo read(String ignoredDevice) throws IOException {
         String namespace = Files.readSymbolicLink(THREAD.resolve("ns/net")).toString();
         return new NamespaceInfo(
                 namespace,
-                lines("net/route").stream().anyMatch(NamespaceInfo::isIpv4Default),
-                lines("net/ipv6_route").stream().anyMatch(NamespaceInfo::isIpv6Default));
+                lines("net/route").stream()
+                        .filter(line -> !line.startsWith(ignoredDevice + "\t"))
+                        .anyMatch(NamespaceInfo::isIpv4Default),
+                lines("net/ipv6_route").stream()
+                        .filter(line -> !line.endsWith(" " + ignoredDevice))
+                        .anyMatch(NamespaceInfo::isIpv6Default));
     }
 
     private static List<String> lines(String file) throws IOException {

@@ -189,6 +189,11 @@ public interface Platform {
      * Returns the identity and default routes of a workload's network namespace, before an endpoint is attached to it.
      */
     default NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
+        return namespaceInfo(place, "");
+    }
+
+    /** Like {@link #namespaceInfo(EndpointSpec.Place)}, but disregards the routes through one interface. */
+    default NamespaceInfo namespaceInfo(EndpointSpec.Place place, String ignoredDevice) throws IOException {
         return NamespaceInfo.NONE;
     }
 
