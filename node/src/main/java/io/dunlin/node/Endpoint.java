@@ -63,7 +63,8 @@ public final class Endpoint implements AutoCloseable {
                 spec,
                 () -> network.services().backends().onHealthChanged(this));
         this.groups = network.node().multicast().groupsOf(network, spec, device);
-        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes || device instanceof MemoryDevice
+        boolean isResumed = network.node().platform().isResumed(device);
+        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes && !isResumed || device instanceof MemoryDevice
                 ? Optional.empty()
                 : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
         if (spec.isForSockets() && device instanceof MemoryDevice memory) {
@@ -72,6 +73,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private void restoreRoutes(boolean hasMulticastRoutes) throws IOException {
+        network.node().platform().deleteIfOrphaned(device);
         if (!spec.routes().isEmpty()) {
             network.node().platform().restoreRoutes(spec);
         }
@@ -123,6 +125,7 @@ public final class Endpoint implements AutoCloseable {
 
     /** Reverts the changes to the workload's namespace that do not disappear with the device. */
     void cleanUp() {
+        routes.ifPresent(RouteMonitor::close); // Closing the network or the node does not call close().
         if ((spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice)) {
             network.node().platform().removeReplyRoutes(spec);
         }

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.multicast.MembershipReport.Change;
@@ -228,6 +229,20 @@ class MulticastNamespaceTest {
 
         after.close();
         assertThat(lab.ip("task", "link")).doesNotContain("dunlin0");
+    }
+
+    @Test
+    void aResumedDeviceEndsWithItsNamespace() throws Exception {
+        lab.namespace("task");
+        attachOutliving(start(1), 3);
+        nodes.removeLast().close();
+        Endpoint resumed = attachOutliving(start(2), 3);
+        assertThat(resumed.interfaceName()).isEqualTo("dunlin0");
+
+        lab.remove("task");
+        lab.namespace("task");
+        await(() -> catchThrowable(resumed::interfaceName) != null);
+        assertThatThrownBy(resumed::interfaceName).hasMessageContaining("EBADFD");
     }
 
     @Test

@@ -107,6 +107,18 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
+    public boolean isResumed(PacketDevice device) {
+        return device instanceof TunDevice tun && tun.isResumed();
+    }
+
+    @Override
+    public void deleteIfOrphaned(PacketDevice device) throws IOException {
+        if (device instanceof TunDevice tun) {
+            tun.deleteIfOrphaned();
+        }
+    }
+
+    @Override
     public void deleteAbandonedDevices() throws IOException {
         TunDevice.deleteAbandoned();
     }

@@ -92,6 +92,14 @@ public interface Platform {
     /** Makes a device stay in place when it is closed, if it was passed to {@link #persist}. */
     default void keep(PacketDevice device) {}
 
+    /** Returns whether a device was taken over from an earlier node, and therefore needs {@link #deleteIfOrphaned}. */
+    default boolean isResumed(PacketDevice device) {
+        return false;
+    }
+
+    /** Deletes a resumed device whose namespace has been deleted, as the kernel does for any other device. */
+    default void deleteIfOrphaned(PacketDevice device) throws IOException {}
+
     /** Deletes the persistent devices in the node's own network namespace that no process has open. */
     default void deleteAbandonedDevices() throws IOException {}
 

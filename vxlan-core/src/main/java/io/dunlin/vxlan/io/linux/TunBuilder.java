@@ -129,7 +129,8 @@ public final class TunBuilder {
 
     /**
      * Takes over the device of this name in another namespace, if it was made {@linkplain TunDevice#persist persistent}
-     * with this identity and no process has it open. Such a device with another identity is replaced.
+     * with this identity and no process has it open. Such a device with another identity is replaced. A resumed device
+     * keeps its namespace alive: see {@link TunDevice#deleteIfOrphaned}.
      */
     public TunBuilder resume(String identity) {
         this.identity = identity;

@@ -17,6 +17,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Linux TUN device, which exchanges packets with the workload in the device's network namespace. The device exists as
@@ -25,7 +26,8 @@ import java.util.List;
  * <p>The device is created in the caller's namespace under a kernel-assigned name, and then moved to the target
  * namespace. The reason is that an open descriptor pins the namespace in which it was opened, and the workload's
  * namespace must remain deletable (docs/adr/0006). When that namespace is deleted, the kernel destroys the device and
- * {@link #receive} fails.
+ * {@link #receive} fails. A {@linkplain TunBuilder#resume resumed} device can only be opened inside its namespace, so
+ * its owner must call {@link #deleteIfOrphaned} periodically to get the same result.
  *
  * <p><b>Offloads.</b> If the kernel supports them ({@link Offloads}), TCP and UDP GSO packets and partial checksums are
  * passed in both directions. They occur only if the device reports that it {@linkplain #takesSuperPackets accepts}
@@ -111,6 +113,9 @@ public final class TunDevice implements PacketDevice {
     private boolean isPersistent;
     private boolean isKept;
 
+    /** The namespace of a resumed device, or null for any other. Guarded by this. */
+    private @Nullable PinnedNamespace pinned;
+
     /**
      * The queues of a multi-queue device. Only the instance for the first queue lists all of them; every other instance
      * lists only itself.
@@ -164,6 +169,12 @@ public final class TunDevice implements PacketDevice {
         TunDevice device = open(name, 0, name, namespace, requested, queues);
         synchronized (device) {
             device.isPersistent = true;
+            try {
+                device.pinned = new PinnedNamespace(namespace);
+            } catch (LinuxException e) {
+                device.close();
+                throw e;
+            }
         }
         return device;
     }
@@ -428,6 +439,23 @@ public final class TunDevice implements PacketDevice {
         isKept = true;
     }
 
+    /** Returns whether the device is open, and was {@linkplain TunBuilder#resume resumed}. Thread-safe. */
+    public synchronized boolean isResumed() {
+        return pinned != null;
+    }
+
+    /**
+     * Deletes a resumed device if its namespace's path has gone, or leads to another namespace. The kernel does not,
+     * because the device's descriptor keeps the namespace alive. Does nothing for other devices. Thread-safe.
+     *
+     * @throws LinuxException with EBADFD if an orphaned device no longer exists
+     */
+    public synchronized void deleteIfOrphaned() throws IOException {
+        if (pinned != null && pinned.isDeleted()) {
+            pinned.deleteInterface(interfaceName());
+        }
+    }
+
     /** Deletes the persistent devices in the calling thread's network namespace that no process has open. */
     public static void deleteAbandoned() throws IOException {
         AbandonedTuns.deleteAll();
@@ -443,6 +471,10 @@ public final class TunDevice implements PacketDevice {
             var _ = setPersistent(false); // This fails only if the device has been deleted already.
         }
         isPersistent = false;
+        if (pinned != null) {
+            pinned.close();
+            pinned = null;
+        }
         for (TunDevice queue : queues) {
             queue.closeDescriptor();
         }
