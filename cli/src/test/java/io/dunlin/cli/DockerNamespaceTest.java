@@ -294,6 +294,28 @@ class DockerNamespaceTest {
     }
 
     @Test
+    void keepTheirDeviceInAMulticastNetworkAndLeaveNoneOnTheHost() throws IOException {
+        create("group", "--opt", "multicast");
+        one().serve("group", "member");
+        two().serve("group", "speaker");
+        awaitAnswer(two(), "speaker", "http://member/", "member");
+        String index = "cat /sys/class/net/eth0/ifindex";
+        String before = one().exec("member", index);
+
+        one().killNode();
+        one().startNode();
+        awaitAnswer(one(), "member", "http://speaker/", "speaker");
+        assertThat(one().exec("member", index)).isEqualTo(before);
+        assertThat(one().exec("member", "ip route")).contains("default");
+
+        // Docker moves such a device to the host if its container stops before the node has reattached it.
+        one().run("ip", "tuntap", "add", "dlnleft", "mode", "tun").orFail();
+        one().run("ip", "link", "set", "dlnleft", "alias", "dunlin:left").orFail();
+        one().docker("rm", "--force", "member");
+        assertThat(one().run("ip", "link").output()).doesNotContain("dunlin:");
+    }
+
+    @Test
     void resolveNamesInAnInternalNetworkAfterANodeRestart() throws IOException {
         create("closed", "--opt", "internal");
         one().serve("closed", "keeper");

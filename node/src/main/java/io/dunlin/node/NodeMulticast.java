@@ -62,11 +62,15 @@ final class NodeMulticast {
         }
         started.start();
         snooper = started;
+    }
+
+    /** Deletes the devices that Docker has moved back to the host, because their containers stopped while no node ran. */
+    void deleteAbandonedDevices() {
         try {
-            // Docker moves the device of a container that stops back to the host, where nobody will resume it.
             node.platform().deleteAbandonedDevices();
         } catch (IOException e) {
-            LOG.warn("node {}: cannot delete the devices of stopped containers: {}", node.name(), e.getMessage());
+            // This is expected for a node without privileges, which cannot have left any device.
+            LOG.debug("node {}: cannot delete the devices of stopped containers: {}", node.name(), e.getMessage());
         }
     }
 

@@ -167,6 +167,7 @@ public final class OverlayNode implements AutoCloseable {
             if (managers != null) {
                 context.peers().vteps().identifyByName();
             }
+            context.multicast().deleteAbandonedDevices();
             this.networks = new NodeNetworks(context, new NodeSockets(context, options.drainTimeout()));
             this.health = new HealthChecks(
                     context.lock(),

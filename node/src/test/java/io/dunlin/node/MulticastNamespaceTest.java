@@ -281,8 +281,12 @@ class MulticastNamespaceTest {
         }
         assertThat(lab.ip("h1", "link")).contains("loose0");
 
-        OverlayNode second = hosts.start("h1", config);
-        host.call(() -> second.network(NETWORK, MULTICAST));
+        lab.ip("h1", "link", "set", "loose0", "up"); // A device that is up belongs to a workload in this namespace.
+        hosts.start("h1", config).close();
+        assertThat(lab.ip("h1", "link")).contains("loose0");
+
+        lab.ip("h1", "link", "set", "loose0", "down");
+        hosts.start("h1", config);
         assertThat(lab.ip("h1", "link")).doesNotContain("loose0");
     }
 

@@ -1,6 +1,9 @@
 package io.dunlin.docker;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.TunDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -16,6 +19,8 @@ import java.util.random.RandomGenerator;
  * {@link #release}. Docker may repeat or omit calls. Thread-safe.
  */
 final class Attachments {
+    private static final PrintableLog LOG = PrintableLog.of(Attachments.class);
+
     private final DockerState state;
     private final DockerNetworks networks;
     private final Containers containers;
@@ -156,6 +161,18 @@ final class Attachments {
             containers.detach(existing.get());
             state.put(existing.get().left().endpoint(""));
             state.save();
+        }
+        deleteAbandonedDevices();
+    }
+
+    /** Docker has moved the container's device back to the host. It stays there if this node has not resumed it. */
+    private static void deleteAbandonedDevices() {
+        try {
+            if (Linux.isAvailable()) {
+                TunDevice.deleteAbandoned();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the devices of stopped containers: {}", e.getMessage());
         }
     }
 

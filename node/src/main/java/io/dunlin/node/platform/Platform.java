@@ -100,7 +100,7 @@ public interface Platform {
     /** Deletes a resumed device whose namespace has been deleted, as the kernel does for any other device. */
     default void deleteIfOrphaned(PacketDevice device) throws IOException {}
 
-    /** Deletes the persistent devices in the node's own network namespace that no process has open. */
+    /** Deletes the persistent devices in the node's own network namespace that are down and unused. */
     default void deleteAbandonedDevices() throws IOException {}
 
     /** Returns the name of an endpoint's device in the workload's namespace. */

@@ -39,10 +39,19 @@ final class AbandonedTuns {
         }
     }
 
+    /**
+     * Deletes the abandoned devices that are down, as any device is after a move to another namespace. One that is up
+     * belongs to the workload in which this process runs.
+     */
     static void deleteAll() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/thread-self/net/dev"), StandardCharsets.ISO_8859_1);
-        for (String line : lines.subList(HEADINGS, lines.size())) {
-            var _ = claim(line.substring(0, line.indexOf(':')).strip(), "");
+        try (var netlink = NetlinkSocket.open()) {
+            for (String line : lines.subList(HEADINGS, lines.size())) {
+                String name = line.substring(0, line.indexOf(':')).strip();
+                if (Link.aliasWithoutCarrier(netlink, name).startsWith(MARK)) {
+                    Link.deleteIfDown(netlink, name);
+                }
+            }
         }
     }
 }

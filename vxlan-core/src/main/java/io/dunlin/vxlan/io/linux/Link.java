@@ -92,6 +92,20 @@ final class Link {
         return hasCarrier || alias.length == 0 ? "" : new String(alias, 0, alias.length - 1, StandardCharsets.UTF_8);
     }
 
+    /** Deletes an interface unless it is up. Does nothing if there is no such interface. */
+    static void deleteIfDown(NetlinkSocket socket, String name) throws LinuxException {
+        try {
+            Link link = named(socket, name);
+            if ((socket.linkFlags() & IFF_UP) == 0) {
+                link.delete();
+            }
+        } catch (LinuxException e) {
+            if (e.errno() != Errno.ENODEV) {
+                throw e;
+            }
+        }
+    }
+
     void setAlias(String alias) throws LinuxException {
         change().attribute(IFLA_IFALIAS, alias);
         socket.exchange("set alias", "of " + name);

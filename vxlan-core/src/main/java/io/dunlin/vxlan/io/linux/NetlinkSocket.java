@@ -24,6 +24,7 @@ final class NetlinkSocket implements AutoCloseable {
     private static final short NLM_F_ACK_TLVS = 0x200;
     private static final int NLMSGERR_ATTR_MSG = 1;
     private static final int INDEX_IN_LINK = 4;
+    private static final int FLAGS_IN_LINK = 8;
     private static final int TYPE_IN_ROUTE = 7;
 
     /** The size of the request buffer. Requests are a few hundred bytes. */
@@ -48,6 +49,8 @@ final class NetlinkSocket implements AutoCloseable {
 
     /** The attributes of the interface that was last described. */
     private ByteBuffer linkAttributes = ByteBuffer.allocate(0);
+
+    private int linkFlags;
 
     private NetlinkSocket(int socket) {
         this.socket = socket;
@@ -107,6 +110,7 @@ final class NetlinkSocket implements AutoCloseable {
                     throw new LinuxException(operation, object, -error, detail(start, end, flags));
                 } else if (type == NetlinkRequest.RTM_NEWLINK && messageLength >= NetlinkRequest.HEADER_SIZE + 16) {
                     described = responses.getInt(start + NetlinkRequest.HEADER_SIZE + INDEX_IN_LINK);
+                    linkFlags = responses.getInt(start + NetlinkRequest.HEADER_SIZE + FLAGS_IN_LINK);
                     var attributes = new byte[messageLength - NetlinkRequest.HEADER_SIZE - 16];
                     responses.get(end - attributes.length, attributes);
                     linkAttributes = ByteBuffer.wrap(attributes).order(ByteOrder.nativeOrder());
@@ -117,6 +121,11 @@ final class NetlinkSocket implements AutoCloseable {
             }
         }
         throw new LinuxException(operation, object, Errno.EPROTO);
+    }
+
+    /** Returns the flags of the interface that the kernel has last described. */
+    int linkFlags() {
+        return linkFlags;
     }
 
     /** Returns an attribute of the interface that the kernel has last described, or no bytes if it has none. */

@@ -456,7 +456,7 @@ public final class TunDevice implements PacketDevice {
         }
     }
 
-    /** Deletes the persistent devices in the calling thread's network namespace that no process has open. */
+    /** Deletes the persistent devices in the calling thread's network namespace that are down and unused. */
     public static void deleteAbandoned() throws IOException {
         AbandonedTuns.deleteAll();
     }
