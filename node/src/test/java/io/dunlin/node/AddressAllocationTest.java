@@ -101,6 +101,20 @@ class AddressAllocationTest {
     }
 
     @Test
+    void aRefusedSecondOpenLeavesTheNetworkOpen() throws IOException {
+        try (var node = OverlayNode.start(alone("127.0.11.1"))) {
+            var network = node.network(BACKEND);
+            var other = NetworkSpec.named("other");
+
+            // This is the call of a thread that has passed the node's own check before the network existed.
+            assertThatThrownBy(() -> node.context().addresses().open(List.of(other, BACKEND)))
+                    .hasMessage("network \"backend\" is already being opened");
+            assertThat(addressOf(attach(network, "web"))).isEqualTo(IpAddress.parse("10.20.0.2"));
+            assertThat(node.network(other).spec().subnets()).hasSize(1);
+        }
+    }
+
+    @Test
     void aFailedAttachLeavesNothingBehind() throws IOException {
         try (var node = OverlayNode.start(alone("127.0.11.1"))) {
             var network = node.network(BACKEND);

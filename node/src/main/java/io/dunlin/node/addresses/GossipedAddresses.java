@@ -65,6 +65,9 @@ public final class GossipedAddresses implements AddressAuthority {
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
     private final Map<String, NetworkOptions> openOptions = new ConcurrentHashMap<>();
 
+    /** The names of the networks that are open or being opened. */
+    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+
     private GossipedAddresses(
             String self, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
         this.self = self;
@@ -229,6 +232,7 @@ public final class GossipedAddresses implements AddressAuthority {
     @Override
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     public List<NetworkSpec> open(List<NetworkSpec> requested, Map<String, NetworkOptions> options) {
+        claim(requested);
         Function<NetworkSpec, NetworkOptions> optionsOf =
                 spec -> options.getOrDefault(spec.name(), NetworkOptions.DEFAULT);
         List<CompletableFuture<NetworkDefinitions.Outcome>> results = requested.stream()
@@ -256,6 +260,17 @@ public final class GossipedAddresses implements AddressAuthority {
         }
     }
 
+    /** Claims all of the networks or none, so that an open that fails closes only its own. */
+    private void claim(List<NetworkSpec> requested) {
+        for (int i = 0; i < requested.size(); i++) {
+            String name = requested.get(i).name();
+            if (!claimed.add(name)) {
+                requested.subList(0, i).forEach(each -> claimed.remove(each.name()));
+                throw new IllegalStateException("network \"" + name + "\" is already being opened");
+            }
+        }
+    }
+
     @Override
     public NetworkOptions options(String network) {
         return openOptions.getOrDefault(network, NetworkOptions.DEFAULT);
@@ -265,6 +280,7 @@ public final class GossipedAddresses implements AddressAuthority {
     public void close(String network) {
         openOptions.remove(network);
         agent.execute(() -> protocol.close(network));
+        claimed.remove(network); // The next open is queued behind the close.
     }
 
     @Override
