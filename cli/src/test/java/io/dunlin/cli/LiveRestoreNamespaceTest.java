@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what each way of stopping a node with live restore does to a program task and a container task. */
 @Tag("slow")
@@ -25,17 +27,7 @@ class LiveRestoreNamespaceTest {
                 directory.resolve("node.yaml"), "node: h1\ndataPath: {address: 192.168.39.1}\nliveRestore: true\n");
         try (var lab = new NamespaceLab(1500);
                 var host = new DockerHost(lab, directory, 1)) {
-            host.startSwarmNode("waits: no node runs here yet", "--live-restore");
-            host.startDaemon();
-            host.importBusybox();
-            host.overlay("swarm", "init");
-            host.overlay(
-                    "service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
-                            .split(" "));
-            host.overlay(
-                    "service create --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
-                            .split(" "));
-            awaitAnswers(host);
+            startTasks(host);
             List<String> servers = servers(host);
             assertThat(servers).hasSize(2);
 
@@ -59,6 +51,55 @@ class LiveRestoreNamespaceTest {
             host.stopNode("INT");
             assertThat(host.nodeLog()).contains("node h1 stopped");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-tasks", "leave --force"})
+    void aNodeThatWaitsForItsAddressStopsTheTasksThatSurvived(String command, @TempDir Path directory)
+            throws IOException {
+        Optional<String> obstacle = DockerHost.obstacle("curl", "pgrep");
+        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+        try (var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, directory, 1)) {
+            startTasks(host);
+            Path signalled = directory.resolve("signalled");
+            String script = "trap 'touch $0; exit' USR1; touch $0.ready; while :; do sleep 1; done";
+            host.overlay(
+                    "service", "create", "--name=db", "--stop-signal=USR1", "--", "sh", "-c", script, signalled + "");
+            await(() -> Files.exists(directory.resolve("signalled.ready")));
+            host.stopNode("TERM");
+            lab.ip("h1", "address", "flush", "dev", NamespaceLab.UNDERLAY);
+            host.startSwarmNode("is waiting for an address", "--live-restore");
+            assertThat(servers(host)).hasSize(2);
+
+            host.overlay(("swarm " + command).split(" "));
+            assertThat(servers(host)).isEmpty();
+            assertThat(signalled).exists();
+
+            if (command.equals("stop-tasks")) {
+                lab.ip("h1", "address", "add", host.address() + "/24", "dev", NamespaceLab.UNDERLAY);
+                await(host::logTail, () -> host.nodeLog().contains("is ready"));
+                await(host::logTail, () -> host.overlay("service", "ls").split(" 0/1", -1).length == 4);
+                assertThat(servers(host)).isEmpty();
+                host.stopNode("TERM");
+                host.startSwarmNode("is ready", "--live-restore");
+                awaitAnswers(host);
+            }
+        }
+    }
+
+    private static void startTasks(DockerHost host) throws IOException {
+        host.startSwarmNode("waits: no node runs here yet", "--live-restore");
+        host.startDaemon();
+        host.importBusybox();
+        host.overlay("swarm", "init");
+        host.overlay(
+                "service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
+                        .split(" "));
+        host.overlay(
+                "service create --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
+                        .split(" "));
+        awaitAnswers(host);
     }
 
     private static void awaitAnswers(DockerHost host) {

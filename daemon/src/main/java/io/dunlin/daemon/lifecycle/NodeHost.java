@@ -44,6 +44,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final ControlSocket controlSocket;
     private final EngineApiSocket engineApi;
     private volatile LinkOptions links = LinkOptions.DEFAULT;
+    private volatile Optional<Path> engineDirectory = Optional.empty();
+    private volatile boolean hasFailedToStart;
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable MonitoringPorts monitoringPorts;
 
@@ -96,7 +98,13 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
      * @throws BadInput if the setting requires a socket that cannot be bound
      */
     public void openEngineApi(EngineApiSetting setting, Optional<Path> engineDirectory) {
+        this.engineDirectory = engineDirectory;
         engineApi.open(setting, engineDirectory);
+    }
+
+    @Override
+    public Optional<Path> engineDirectory() {
+        return engineDirectory;
     }
 
     @Override
@@ -121,10 +129,15 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 .options()
                 .links();
         swarm.resume();
-        if (read.isPresent()) {
-            var _ = start(read.get());
-        } else {
-            swarm.awaitPlan(this::reportWait, this::startOrIdle);
+        try {
+            if (read.isPresent()) {
+                var _ = start(read.get());
+            } else {
+                swarm.awaitPlan(this::reportWait, this::startOrIdle);
+            }
+        } catch (IOException | RuntimeException e) {
+            hasFailedToStart = true;
+            throw e;
         }
         engineApi.started();
         return Optional.ofNullable(node);
@@ -267,6 +280,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** Drains and stops the swarm's tasks on this host, which can take twice their stop grace period. */
     public void stopTasks() {
+        if (hasFailedToStart) {
+            return; // The next start adopts the tasks of an earlier run.
+        }
         try {
             swarm.stopTasks();
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.seeds.SeedProbe;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.Credentials;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmBackup;
@@ -23,6 +24,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -65,6 +67,11 @@ public final class SwarmHost implements AutoCloseable {
         /** Returns the link settings with which the node runs, or is about to start. */
         default LinkOptions links() {
             return LinkOptions.DEFAULT;
+        }
+
+        /** Returns the runtime directory of the container engine that runs the node's tasks, if there is one. */
+        default Optional<Path> engineDirectory() {
+            return Optional.empty();
         }
 
         /** Returns the Engine API socket that the host serves, or the reason why there is none. */
@@ -223,7 +230,8 @@ public final class SwarmHost implements AutoCloseable {
                 directory,
                 new SeedProbe(node.links()),
                 runningSwarm,
-                engineApi().socket());
+                engineApi().socket(),
+                node.engineDirectory());
         MemberStatus status = membership.status();
         LOG.info(
                 log,
@@ -370,18 +378,22 @@ public final class SwarmHost implements AutoCloseable {
 
     public synchronized void leave(boolean isForced) throws IOException {
         SwarmMode current = requireNode();
+        Map<String, TaskSpec> assigned = current.membership().assignedTasks();
         current.membership().leave(isForced);
-        if (current.control().isEmpty()) {
-            LOG.warn(
-                    log,
-                    "the node has not started, so tasks that survived its restart keep running: stop them by hand");
+        IOException failure = null;
+        try {
+            current.removeTasks(assigned);
+        } catch (IOException e) {
+            failure = new IOException("the node has left its swarm, but " + e.getMessage(), e);
         }
-        current.removeTasks();
         current.membership().close();
         swarm = null;
         SwarmAddresses.remove(directory);
         current.membership().deleteKeyRing();
         node.restart("it has left its swarm");
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     // ------------------------------------------------------------------ status
@@ -443,7 +455,7 @@ public final class SwarmHost implements AutoCloseable {
         SwarmMembership.checkToken(token);
     }
 
-    /** Stops the swarm's tasks on this host. The node must still be running. */
+    /** Stops the swarm's tasks on this host, even if the node has not started yet. */
     public void stopTasks() throws IOException {
         SwarmMode current = swarm;
         if (current != null) {

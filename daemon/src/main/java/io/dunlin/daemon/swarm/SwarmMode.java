@@ -15,6 +15,7 @@ import io.dunlin.runners.TaskRunners;
 import io.dunlin.runners.containers.ContainerTasks;
 import io.dunlin.runners.programs.Programs;
 import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
@@ -22,7 +23,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,9 @@ final class SwarmMode implements ClusterMode {
     /** The Engine API socket that this daemon serves. */
     private final Optional<Path> engineApi;
 
+    /** The runtime directory of the container engine. */
+    private final Optional<Path> engineDirectory;
+
     private volatile SwarmAddresses addresses;
 
     /** The last {@link #substitute} through which a manager has responded. */
@@ -49,13 +56,21 @@ final class SwarmMode implements ClusterMode {
     /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
+    /** Whether {@link #agent} is open and has runners. It becomes true only under this object's lock. */
+    private volatile boolean isSupervising;
+
+    /** Whether the tasks were stopped without an agent, so that the next one must not start any. Guarded by this. */
+    private boolean areTasksStopped;
+
     SwarmMode(
             SwarmMembership membership,
             SwarmAddresses addresses,
             Path directory,
             SeedProbe routes,
             RunningSwarm runningSwarm,
-            Optional<Path> engineApi) {
+            Optional<Path> engineApi,
+            Optional<Path> engineDirectory) {
+        this.engineDirectory = engineDirectory;
         this.runningSwarm = runningSwarm;
         this.engineApi = engineApi;
         this.membership = membership;
@@ -136,18 +151,39 @@ final class SwarmMode implements ClusterMode {
      * when the node is closed, and the next node adopts them.
      */
     void stopTasks() throws IOException {
-        SwarmAgent running = agent;
-        if (running != null) {
-            running.stopTasks();
+        synchronized (this) {
+            if (!isSupervising) {
+                areTasksStopped = true;
+                Map<String, TaskSpec> assigned = membership.assignedTasks();
+                survivors(assigned).stop(assigned.keySet(), Set.copyOf(membership.finishedTasks()));
+                return;
+            }
         }
+        Objects.requireNonNull(agent).stopTasks();
     }
 
-    /** Stops the tasks on this host, and deletes the containers and logs that are kept for the task history. */
-    void removeTasks() throws IOException {
-        SwarmAgent running = agent;
-        if (running != null) {
-            running.removeTasks();
+    /**
+     * Stops the tasks on this host, and deletes the containers and logs that are kept for the task history.
+     *
+     * @param assigned the tasks that the node had before it left its swarm
+     */
+    void removeTasks(Map<String, TaskSpec> assigned) throws IOException {
+        synchronized (this) {
+            if (!isSupervising) {
+                survivors(assigned).stop(Set.of(), Set.of());
+                return;
+            }
         }
+        Objects.requireNonNull(agent).removeTasks();
+    }
+
+    private SurvivingTasks survivors(Map<String, TaskSpec> assigned) {
+        return new SurvivingTasks(directory, engineDirectory.map(this::containers), assigned);
+    }
+
+    private ContainerTasks containers(Path run) {
+        var runner = new ContainerTasks(run);
+        return engineApi.map(runner::engineApi).orElse(runner);
     }
 
     /** Tells the managers that this node is about to restart, so that they do not reschedule its tasks at once. */
@@ -185,22 +221,25 @@ final class SwarmMode implements ClusterMode {
     }
 
     @Override
-    public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+    public synchronized Session startSession(
+            OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         List<DesiredNetwork> missing = plan.networks().stream()
                 .filter(each -> networks.wanted().network(each.name()).isEmpty())
                 .toList();
-        Optional<ContainerTasks> containers = plan.docker()
-                .map(run -> new ContainerTasks(run).logTo(log))
-                .map(each -> engineApi.map(each::engineApi).orElse(each));
-        SwarmAgent started =
-                membership.startAgent(node, networks, new SwarmAgent.Settings(runners(containers, log), true, log));
+        Optional<ContainerTasks> containers =
+                plan.docker().map(run -> containers(run).logTo(log));
+        List<TaskRunner> runners = areTasksStopped ? List.of() : runners(containers, log);
+        SwarmAgent started = membership.startAgent(node, networks, new SwarmAgent.Settings(runners, true, log));
         agent = started;
+        isSupervising = !areTasksStopped;
+        areTasksStopped = false;
         runningSwarm.set(controlOf(started));
         return new Running(
                 started,
                 containers,
                 runningSwarm,
-                new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
+                new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log),
+                () -> isSupervising = false);
     }
 
     /**
@@ -221,7 +260,8 @@ final class SwarmMode implements ClusterMode {
             SwarmAgent agent,
             Optional<ContainerTasks> containers,
             RunningSwarm runningSwarm,
-            PendingNetworks pendingNetworks)
+            PendingNetworks pendingNetworks,
+            Runnable onClose)
             implements Session {
 
         @Override
@@ -246,6 +286,7 @@ final class SwarmMode implements ClusterMode {
 
         @Override
         public void close() {
+            onClose.run();
             runningSwarm.set(null);
             pendingNetworks.close();
             agent.close();

@@ -235,6 +235,22 @@ public record Programs(Path directory) implements TaskRunner {
         }
     }
 
+    /** Stops a program that has not been adopted, with its stop signal and grace period. Its files are kept. */
+    public void stopUnadopted(String task, TaskSpec spec) throws IOException, InterruptedException {
+        TaskFiles files = files(task);
+        Optional<ProcessIdentity> started = files.started();
+        if (started.isEmpty()) {
+            return;
+        }
+        Optional<ProcessHandle> process = SessionLeader.find(started.get(), files);
+        if (process.isPresent()) {
+            SessionLeader leader = SessionLeader.adopted(process.get(), files);
+            TaskProcesses.signalGroup(leader.pid(), spec.stopSignal().orElse("TERM"));
+            var _ = SessionLeader.completesWithin(leader.ended(), spec.stopGrace());
+        }
+        new TaskProcesses(task, NAMESPACE + task).kill();
+    }
+
     @Override
     public void sweep(Set<String> wanted) throws IOException {
         sweep(wanted, Set.of());

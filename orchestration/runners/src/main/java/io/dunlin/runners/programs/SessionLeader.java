@@ -128,7 +128,7 @@ record SessionLeader(ProcessHandle process, ProcessIdentity identity, Completabl
         return !Files.exists(proc.resolve("self")) && Files.exists(proc.resolve("1"));
     }
 
-    private static boolean completesWithin(CompletableFuture<?> future, Duration limit) throws InterruptedException {
+    static boolean completesWithin(CompletableFuture<?> future, Duration limit) throws InterruptedException {
         try {
             var _ = future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {

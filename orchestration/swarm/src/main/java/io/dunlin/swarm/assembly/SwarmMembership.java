@@ -19,11 +19,13 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.SwarmConfig;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.LinkTunnels;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -286,6 +289,24 @@ public final class SwarmMembership implements Closeable {
                 managers,
                 membership.problem(),
                 view.requiresVerified());
+    }
+
+    /** Returns the specifications of the tasks that were last assigned to this node, by task ID. */
+    public Map<String, TaskSpec> assignedTasks() {
+        var tasks = new TreeMap<String, TaskSpec>();
+        for (NodeView.Task task : view().tasks().orElse(List.of())) {
+            try {
+                tasks.put(task.id(), TaskSettings.read(task.run()));
+            } catch (IllegalArgumentException e) {
+                LOG.warn(settings.log(), "cannot read the settings of task " + task.id() + ": " + e.getMessage());
+            }
+        }
+        return tasks;
+    }
+
+    /** Returns the IDs of this node's tasks that are in their service's history. */
+    public List<String> finishedTasks() {
+        return view().finishedTasks();
     }
 
     /** Returns the known addresses that lead to the managers, or none while no manager responds. */
