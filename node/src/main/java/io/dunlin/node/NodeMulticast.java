@@ -64,7 +64,7 @@ final class NodeMulticast {
         snooper = started;
     }
 
-    /** Deletes the devices that Docker has moved back to the host, because their containers stopped while no node ran. */
+    /** Deletes the devices that Docker has moved back to the host from containers that stopped while no node ran. */
     void deleteAbandonedDevices() {
         try {
             node.platform().deleteAbandonedDevices();

@@ -18,8 +18,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 
 /**
- * Stops the tasks that an earlier node has left running, while no node runs that could adopt them. They have no network,
- * so there is nothing to drain.
+ * Stops the tasks that an earlier node has left running, while no node runs that could adopt them. They have no
+ * network, so there is nothing to drain.
  *
  * @param assigned the specifications of the node's tasks, by task ID
  */

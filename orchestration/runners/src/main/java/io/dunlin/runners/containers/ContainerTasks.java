@@ -26,7 +26,6 @@ import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +54,6 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
     /** The number of polls after which the engine's labels are read again, since a reload can change them. */
     private static final int POLLS_PER_LABEL_UPDATE = 12;
-
-    private static final Duration EXIT_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final List<Path> sockets;
     private final Path directory;
@@ -296,21 +293,25 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     public void stopUnadopted(String task, TaskSpec spec) throws IOException, InterruptedException {
         HostEngine host = host();
         for (Container container : host.api().runs(task)) {
-            Optional<ProcessHandle> process = host.api()
+            var stopped = new CompletableFuture<Boolean>();
+            // Without its network driver, Docker responds only about a minute after the process has exited.
+            var _ = host.api()
                     .inspect(container)
                     .filter(state -> state.pid() > 0)
-                    .flatMap(state -> ProcessHandle.of(state.pid()));
-            var stop = new FutureTask<>(() -> {
-                host.api().stop(container, spec.stopGrace());
-                return true;
+                    .flatMap(state -> ProcessHandle.of(state.pid()))
+                    .map(process -> process.onExit().thenRun(() -> stopped.complete(true)));
+            BlockingThreads.builder().name("dunlin-stop-container").start(() -> {
+                try {
+                    host.api().stop(container, spec.stopGrace());
+                    stopped.complete(true);
+                } catch (IOException | RuntimeException e) {
+                    stopped.completeExceptionally(e);
+                }
             });
-            BlockingThreads.builder().name("dunlin-stop-container").start(stop);
-            // Without its network driver, Docker responds only about a minute after the process has exited.
-            while (!stop.isDone() && process.map(ProcessHandle::isAlive).orElse(true)) {
-                Thread.sleep(EXIT_POLL_INTERVAL);
-            }
-            if (stop.state() == Future.State.FAILED) {
-                throw new IOException(stop.exceptionNow().getMessage(), stop.exceptionNow());
+            try {
+                var _ = stopped.get();
+            } catch (ExecutionException e) {
+                throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
             }
         }
         host.removeFiles(task);
