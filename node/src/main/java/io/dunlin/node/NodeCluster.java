@@ -186,8 +186,10 @@ final class NodeCluster {
                 context.name(),
                 managers,
                 onUpdates,
-                allocations -> context.change(
-                        () -> context.identities().setAllocations(context.name(), allocations, managers::allocations)),
+                allocations -> context.change(() -> {
+                    context.identities().setAllocations(context.name(), allocations, managers::allocations);
+                    context.services().setEndpointAliases(allocations);
+                }),
                 this::reject,
                 context.nanoClock(),
                 context.errors());

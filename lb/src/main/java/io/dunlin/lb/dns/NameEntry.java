@@ -22,17 +22,19 @@ record NameEntry(
     private static final @Nullable Addresses[] UNDEFINED = new Addresses[Kind.values().length];
 
     /**
-     * The type of object that a DNS name refers to: a service, a service's tasks, or an endpoint. Each type has a
-     * second constant for names that are qualified with the network name. The constants are listed in order of
-     * precedence.
+     * The type of object that a DNS name refers to: a service, a service's tasks, the endpoints with an alias, or an
+     * endpoint. Each type has a second constant for names that are qualified with the network name. The constants are
+     * listed in order of precedence.
      */
     enum Kind {
         SERVICE(0),
         SERVICE_OF_NETWORK(1),
         TASKS(2),
         TASKS_OF_NETWORK(3),
-        ENDPOINT(4),
-        ENDPOINT_OF_NETWORK(5);
+        ENDPOINT_ALIAS(4),
+        ENDPOINT_ALIAS_OF_NETWORK(5),
+        ENDPOINT(6),
+        ENDPOINT_OF_NETWORK(7);
 
         private final int index;
 
@@ -53,6 +55,34 @@ record NameEntry(
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether the parent domains exist because of this name. The unqualified alias {@code mail.example.com} must
+     * not hide {@code example.com}.
+     */
+    boolean impliesParents() {
+        for (int i = 0; i < byKind.length; i++) {
+            if (byKind[i] != null && i != Kind.ENDPOINT_ALIAS.index) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the name resolves to a service or its tasks. */
+    boolean isService() {
+        for (int i = 0; i < Kind.ENDPOINT_ALIAS.index; i++) {
+            if (byKind[i] != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the name resolves as an alias of endpoints. */
+    boolean isEndpointAlias() {
+        return !isService() && (get(Kind.ENDPOINT_ALIAS) != null || get(Kind.ENDPOINT_ALIAS_OF_NETWORK) != null);
     }
 
     @Nullable

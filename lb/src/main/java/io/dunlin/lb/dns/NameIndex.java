@@ -92,9 +92,9 @@ final class NameIndex {
             NameEntry before = find(buckets, name);
             NameEntry after = (before == null ? NameEntry.named(name) : before).with(kind, addresses);
             replace(after);
-            boolean wasDefined = before != null && before.isDefined();
-            if (wasDefined != after.isDefined()) {
-                adjustDescendantCounts(name, wasDefined ? -1 : 1);
+            boolean wasCounted = before != null && before.impliesParents();
+            if (wasCounted != after.impliesParents()) {
+                adjustDescendantCounts(name, wasCounted ? -1 : 1);
             }
         }
 

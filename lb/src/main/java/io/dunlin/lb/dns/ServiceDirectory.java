@@ -6,6 +6,7 @@ import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -251,6 +252,15 @@ public final class ServiceDirectory {
         public void removeEndpoint(Vni network, String endpoint) {
             services.removeEndpoint(network, endpoint);
             editZoneIfPresent(network, zone -> zone.removeEndpoint(endpoint));
+        }
+
+        /**
+         * Makes a further name resolve to the addresses of some endpoints, or removes it if there are none. It gets no
+         * PTR record. It takes precedence over an endpoint's own name, but never over a service's. The alias belongs to
+         * the network's current zone, so {@link #putZone} discards it.
+         */
+        public void putEndpointAlias(Vni network, String alias, List<IpAddress> addresses) {
+            editZoneIfPresent(network, zone -> zone.putEndpointAlias(alias, addresses));
         }
 
         /**

@@ -134,6 +134,11 @@ public final class Zone {
             NameEntry further = others.get(i).names.find(name);
             found = further == null ? found : further;
         }
+        // An endpoint's alias must not hide a service in another of the client's networks.
+        for (int i = 0; i < others.size() && found != null && found.isEndpointAlias(); i++) {
+            NameEntry further = others.get(i).names.find(name);
+            found = further != null && further.isService() ? further : found;
+        }
         return found;
     }
 
@@ -264,6 +269,11 @@ public final class Zone {
             put(Kind.ENDPOINT, name, null);
         }
 
+        /** Makes an alias resolve to the addresses of its endpoints, or removes it if there are none. */
+        void putEndpointAlias(String name, List<IpAddress> addresses) {
+            put(Kind.ENDPOINT_ALIAS, name, addresses.isEmpty() ? null : addresses);
+        }
+
         private void put(Kind kind, String name, @Nullable List<IpAddress> addresses) {
             byte[] plain = DnsName.toLowerCase(DnsName.encode(name));
             byte[] qualified = DnsName.toLowerCase(qualified(name));
@@ -300,6 +310,7 @@ public final class Zone {
             return switch (kind) {
                 case SERVICE, SERVICE_OF_NETWORK -> Kind.SERVICE_OF_NETWORK;
                 case TASKS, TASKS_OF_NETWORK -> Kind.TASKS_OF_NETWORK;
+                case ENDPOINT_ALIAS, ENDPOINT_ALIAS_OF_NETWORK -> Kind.ENDPOINT_ALIAS_OF_NETWORK;
                 case ENDPOINT, ENDPOINT_OF_NETWORK -> Kind.ENDPOINT_OF_NETWORK;
             };
         }

@@ -33,6 +33,27 @@ class SeveralNetworksTest {
     }
 
     @Test
+    void anEndpointAliasHidesNoServiceOfAnyNetworkAndNoParentDomain() {
+        Zone front = Zone.of(ZoneSpec.named("front")).with(edit -> {
+            edit.putService("web", Zones.addresses("10.8.0.2"), List.of());
+            edit.putEndpoint("cache", Zones.addresses("10.8.0.3"));
+            for (String alias : List.of("web", "db", "db.back", "cache", "mail.example.org")) {
+                edit.putEndpointAlias(alias, Zones.addresses("10.8.0.9"));
+            }
+        });
+        Zone back = Zone.of(ZoneSpec.named("back"))
+                .with(edit -> edit.putService("db", Zones.addresses("10.9.0.2"), List.of()));
+        var both = new TestDnsClient(front.beside(List.of(back)));
+        assertThat(texts(both.ask("web", Type.A))).containsExactly("10.8.0.2");
+        assertThat(texts(both.ask("db", Type.A))).containsExactly("10.9.0.2");
+        assertThat(texts(both.ask("db.back", Type.A))).containsExactly("10.9.0.2");
+        for (String name : List.of("db.front", "cache", "mail.example.org")) {
+            assertThat(texts(both.ask(name, Type.A))).containsExactly("10.8.0.9");
+        }
+        assertThat(both.outcome(TestDnsClient.query("example.org", Type.A))).isEqualTo(DnsResponder.ASK_UPSTREAM);
+    }
+
+    @Test
     void forwardsExternalNamesUnlessAllNetworksAreInternal() {
         Zone internalToo = Zone.of(ZoneSpec.named("other").internal());
         assertThat(new TestDnsClient(Zones.internal().beside(List.of(internalToo)))

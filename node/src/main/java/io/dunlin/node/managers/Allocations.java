@@ -35,6 +35,14 @@ public interface Allocations {
     /** Returns whether the given node may announce this definition of a service. */
     boolean mayDefine(String node, Vni network, ServiceSpec service);
 
+    /** A further DNS name that the managers have granted to the endpoint with a given name. */
+    record Alias(Vni network, String endpoint, String name) {}
+
+    /** Returns the aliases that this snapshot has and another one lacks. */
+    default List<Alias> aliasesMissingFrom(Allocations other) {
+        return List.of();
+    }
+
     /** Returns whether rules that name a service, an endpoint or a label match only verified identities. */
     default boolean requiresVerified() {
         return false;

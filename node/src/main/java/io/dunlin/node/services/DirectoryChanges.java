@@ -6,6 +6,7 @@ import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ final class DirectoryChanges {
     private final Map<NameInNetwork, Map<Backend, Readiness>> readiness = new HashMap<>();
     private final Map<NameInNetwork, @Nullable NamedEndpoint> named = new LinkedHashMap<>();
     private final Map<NameInNetwork, Boolean> qualifiedOnly = new HashMap<>();
+    private final Map<NameInNetwork, List<IpAddress>> endpointAliases = new HashMap<>();
 
     DirectoryChanges(ServiceTable current) {
         this.current = current;
@@ -51,8 +53,21 @@ final class DirectoryChanges {
         qualifiedOnly.putAll(names);
     }
 
+    /** Returns the addresses that an endpoint's name has after the changes that have been recorded so far. */
+    List<IpAddress> addressesOf(NameInNetwork name) {
+        NamedEndpoint endpoint = named.containsKey(name)
+                ? named.get(name)
+                : current.endpoint(name.vni().value(), name.lowerCase());
+        return endpoint == null ? List.of() : endpoint.addresses();
+    }
+
+    /** Records the addresses of endpoint aliases. An alias without addresses is removed. */
+    void setEndpointAliases(Map<NameInNetwork, List<IpAddress>> aliases) {
+        endpointAliases.putAll(aliases);
+    }
+
     boolean isEmpty() {
-        return services.isEmpty() && named.isEmpty() && qualifiedOnly.isEmpty();
+        return services.isEmpty() && named.isEmpty() && qualifiedOnly.isEmpty() && endpointAliases.isEmpty();
     }
 
     /** Returns the names of the services that have changed. */
@@ -63,6 +78,7 @@ final class DirectoryChanges {
     void applyTo(ServiceDirectory.Edit edit) {
         putServices(edit);
         putEndpoints(edit);
+        endpointAliases.forEach((name, addresses) -> edit.putEndpointAlias(name.vni(), name.lowerCase(), addresses));
         qualifiedOnly.forEach((name, isSet) -> edit.setQualifiedOnly(name.vni(), name.lowerCase(), isSet));
     }
 

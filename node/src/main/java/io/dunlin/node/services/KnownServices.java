@@ -15,6 +15,7 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.path.Isolation;
 import io.dunlin.node.path.ServedNetworks;
 import io.dunlin.node.peers.Claim;
@@ -76,6 +77,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final ServiceDefinitions definitions = new ServiceDefinitions();
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final EndpointClaims endpoints = new EndpointClaims();
+    private final EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
@@ -296,6 +298,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         ownEndpointWatchers.add(watcher);
     }
 
+    /** Replaces the aliases of endpoints with those that the managers have granted. */
+    public void setEndpointAliases(Allocations allocations) {
+        endpointAliases.update(allocations);
+    }
+
     /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
         var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
@@ -368,11 +375,13 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
             changes.setEndpoint(name, endpoint);
             peerNames.setEndpoint(name, endpoint != null);
+            endpointAliases.onChanged(name);
             if (network != null) {
                 warnIfShared(name);
             }
         }
         changes.setQualifiedOnly(peerNames.takeChanges());
+        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf));
         changedServices.clear();
         changedEndpoints.clear();
         endpoints.expireDrainDeadlines();

@@ -30,6 +30,7 @@ final class AllocationCache {
     /** The minimum state format level at which managers publish address allocations to the nodes. */
     static final int LEVEL = 6;
 
+    private final TaskHostnames hostnames;
     private final Map<Key, Cached> byNetwork = new HashMap<>();
 
     private @Nullable ClusterState seen;
@@ -65,6 +66,10 @@ final class AllocationCache {
             Set<String> unsigned) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
+
+    AllocationCache(TaskHostnames hostnames) {
+        this.hostnames = hostnames;
+    }
 
     /**
      * Returns the address allocations for each network that is visible to a node. Returns empty if any manager runs a
@@ -118,7 +123,7 @@ final class AllocationCache {
             return cached.allocations();
         }
         if (tasksEpoch != epoch) {
-            tasks = tasks.update(state);
+            tasks = tasks.update(state, hostnames);
             tasksEpoch = epoch;
         }
         var source = new Source(

@@ -28,18 +28,23 @@ public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> sc
      * @param addresses its addresses. They are empty for a container whose node has not reported them yet, because Docker
      *     takes addresses before it says for which container. Such a task may use any address of its node that belongs to
      *     no other task
+     * @param aliases its further DNS names: the name that Docker would give it, and its host name if it has one
      */
-    public record Task(String name, String service, List<Address> addresses) {
+    public record Task(String name, String service, List<Address> addresses, List<String> aliases) {
         public Task {
             addresses = List.copyOf(addresses);
+            aliases = List.copyOf(aliases);
         }
 
         private static void write(ByteWriter out, Task task) {
-            out.string(task.name).string(task.service).list(task.addresses, ByteWriter::address);
+            out.string(task.name)
+                    .string(task.service)
+                    .list(task.addresses, ByteWriter::address)
+                    .list(task.aliases, ByteWriter::string);
         }
 
         private static Task read(ByteReader in) {
-            return new Task(in.string(), in.string(), in.list(ByteReader::address));
+            return new Task(in.string(), in.string(), in.list(ByteReader::address), in.list(ByteReader::string));
         }
     }
 

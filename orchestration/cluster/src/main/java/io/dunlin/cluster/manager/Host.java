@@ -12,20 +12,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clocks, sleep function, random number generator and tunnels that a swarm node uses. Tests can substitute their own.
+ * The clocks, sleep function, random number generator and hooks that a swarm node uses. Tests can substitute their own.
  *
  * @param clock the wall clock, which may jump
  * @param nanoClock a monotonic clock, in nanoseconds
  * @param pause the sleep function
  * @param tunnels the ways to a manager besides its own port
+ * @param hostnames the source of the host names that a manager grants to tasks
  */
-public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random, Tunnels tunnels) {
+public record Host(
+        Clock clock,
+        LongSupplier nanoClock,
+        Sleeper pause,
+        SecureRandom random,
+        Tunnels tunnels,
+        TaskHostnames hostnames) {
     public Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
-        this(clock, nanoClock, pause, random, Tunnels.NONE);
+        this(clock, nanoClock, pause, random, Tunnels.NONE, TaskHostnames.NONE);
     }
 
     public Host tunnels(Tunnels other) {
-        return new Host(clock, nanoClock, pause, random, other);
+        return new Host(clock, nanoClock, pause, random, other, hostnames);
+    }
+
+    public Host hostnames(TaskHostnames other) {
+        return new Host(clock, nanoClock, pause, random, tunnels, other);
     }
 
     /** Blocks the calling thread for a duration. */

@@ -118,7 +118,8 @@ public final class Manager implements ClusterStore, Closeable {
         var thread = new ManagerThread(setup.name(), CLOCK_SPEED);
         var pacer = new UpdatePacer(
                 (delay, task) -> thread.schedule(task, CLOCK_SPEED * delay.toNanos(), TimeUnit.NANOSECONDS));
-        var watches = new Watches(this::assignments, pacer, host.random().nextLong());
+        var watches = new Watches(
+                this::assignments, host.hostnames(), pacer, host.random().nextLong());
         this.consensus = Consensus.start(
                 raftIdentity,
                 new Consensus.Environment(

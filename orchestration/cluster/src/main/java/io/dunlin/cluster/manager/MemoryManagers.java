@@ -47,7 +47,7 @@ public final class MemoryManagers {
     private final ClusterState state = ClusterState.empty(); // This and the following fields are guarded by this.
     private final Map<String, MemoryClusterMember> members = new LinkedHashMap<>();
     private final List<byte[]> gossipKeys = new ArrayList<>();
-    private final AllocationCache allocations = new AllocationCache();
+    private final AllocationCache allocations;
     private long index;
 
     /**
@@ -58,6 +58,7 @@ public final class MemoryManagers {
      */
     public MemoryManagers(Host host, IpamConfig pools, int dataPathPort) {
         this.host = host;
+        this.allocations = new AllocationCache(host.hostnames());
         this.root = new AesGcmCipher(AesGcmCipher.newKey(host.random()));
         this.pools = pools;
         this.dataPathPort = dataPathPort;

@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,11 @@ final class TaskGrants {
     /** The IDs of the services whose tasks have no slot. */
     private final Set<String> global = new HashSet<>();
 
+    /** The aliases of the tasks. They are carried over, because finding a host name means parsing a specification. */
+    private final Map<Attachment, List<String>> aliases = new HashMap<>();
+
+    private record Attachment(String task, String network) {}
+
     private record Service(String name, boolean hasContainers) {}
 
     /**
@@ -36,7 +43,8 @@ final class TaskGrants {
      *
      * @param reported the addresses that its node has reported for it, in any network
      */
-    record Candidate(String id, int slot, String service, boolean isContainer, List<Address> reported) {
+    record Candidate(
+            String id, int slot, String service, boolean isContainer, List<Address> reported, List<String> aliases) {
         private String name() {
             return new NodeView.Task(id, "", slot, "", true, false).name(service);
         }
@@ -48,7 +56,7 @@ final class TaskGrants {
      * Returns the tasks of a later state. The state forgets a removed service at once, so its name is carried over: its
      * tasks may need their identity to shut down cleanly. They lose it to a new service with the same name.
      */
-    TaskGrants update(ClusterState state) {
+    TaskGrants update(ClusterState state, TaskHostnames hostnames) {
         var updated = new TaskGrants();
         for (TaskEntry task : state.tasks()) {
             Service service = updated.services.computeIfAbsent(task.service(), id -> find(state, id));
@@ -56,13 +64,18 @@ final class TaskGrants {
                 updated.global.add(task.service());
             }
             if (service != null && task.phase() != TaskPhase.COMPLETE) {
-                var candidate = new Candidate(
-                        task.id(),
-                        task.slot(),
-                        service.name(),
-                        service.hasContainers(),
-                        task.details().addresses());
                 for (String network : task.networks().isEmpty() ? state.networksOf(task) : task.networks()) {
+                    var attachment = new Attachment(task.id(), network);
+                    List<String> names = Objects.requireNonNullElseGet(
+                            aliases.get(attachment), () -> aliases(task, service, hostnames.of(state, task, network)));
+                    updated.aliases.put(attachment, names);
+                    var candidate = new Candidate(
+                            task.id(),
+                            task.slot(),
+                            service.name(),
+                            service.hasContainers(),
+                            task.details().addresses(),
+                            names);
                     updated.tasks
                             .computeIfAbsent(network, _ -> new HashMap<>())
                             .computeIfAbsent(task.node(), _ -> new ArrayList<>())
@@ -71,6 +84,11 @@ final class TaskGrants {
             }
         }
         return updated;
+    }
+
+    private static List<String> aliases(TaskEntry task, Service service, Optional<String> hostname) {
+        String full = service.name() + "." + (task.slot() == 0 ? task.node() : task.slot()) + "." + task.id();
+        return hostname.map(name -> List.of(full, name)).orElse(List.of(full));
     }
 
     private @Nullable Service find(ClusterState state, String id) {
@@ -127,7 +145,7 @@ final class TaskGrants {
                         .toList();
             }
             if (task.isContainer() || !addresses.isEmpty()) {
-                granted.add(new Grants.Task(task.name(), task.service(), addresses));
+                granted.add(new Grants.Task(task.name(), task.service(), addresses, task.aliases()));
             }
         }
         return granted;

@@ -36,7 +36,7 @@ final class Watches {
     /** The latest update for each node that polls with a version, keyed by node ID. */
     private final Map<String, Sent> sent = new HashMap<>();
 
-    private final AllocationCache cache = new AllocationCache();
+    private final AllocationCache cache;
     private final UpdatePacer pacer;
     private long lastVersion;
 
@@ -54,8 +54,9 @@ final class Watches {
      * @param assignments builds a node's assignments from its view
      * @param versionSeed a random number, which keeps this instance's versions apart from those of any other
      */
-    Watches(Function<NodeView, Assignments> assignments, UpdatePacer pacer, long versionSeed) {
+    Watches(Function<NodeView, Assignments> assignments, TaskHostnames hostnames, UpdatePacer pacer, long versionSeed) {
         this.assignments = assignments;
+        this.cache = new AllocationCache(hostnames);
         this.pacer = pacer;
         this.lastVersion = versionSeed >>> 2;
     }

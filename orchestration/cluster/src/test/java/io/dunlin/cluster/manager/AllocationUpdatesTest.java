@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 class AllocationUpdatesTest {
     private final ClusterState state = ClusterState.empty();
     private final Watches watches = new Watches(
-            view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
+            view -> new Assignments(0, view, List.of()),
+            TaskHostnames.NONE,
+            new UpdatePacer((_, endOfPause) -> endOfPause.run()),
+            0);
     private long number;
 
     /** A node that long-polls as {@link Worker} does. */

@@ -19,6 +19,7 @@ import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,9 +28,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which identities a manager grants to a worker, and how it sends them. */
 class GrantsTest {
+    private static final List<String> ALIASES = List.of("api.1.abcdefgh", "host-1");
+
     private final ClusterState state = ClusterState.empty();
     private final Watches watches = new Watches(
-            view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
+            view -> new Assignments(0, view, List.of()),
+            (_, task, _) -> Optional.of("host-" + task.slot()),
+            new UpdatePacer((_, endOfPause) -> endOfPause.run()),
+            0);
     private long number;
 
     @BeforeEach
@@ -49,7 +55,7 @@ class GrantsTest {
 
         List<Address> addresses = attach("admin.abcdef");
 
-        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", addresses));
+        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", addresses, ALIASES));
         assertThat(grants().ingress()).isEqualTo(ingress);
     }
 
@@ -57,12 +63,12 @@ class GrantsTest {
     void aContainerIsBoundToItsAddressesWhenItsNodeReportsThem() {
         startTask("image");
         List<Address> addresses = attach("reservation");
-        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", List.of()));
+        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", List.of(), ALIASES));
 
         var details = new TaskDetails(0, TaskDetails.Health.NONE, OptionalInt.empty(), "", addresses);
         apply(new Command.ReportTasks("w", List.of(new TaskReport("abcdefgh", TaskPhase.RUNNING, "", details))));
 
-        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", addresses));
+        assertThat(grants().tasks()).containsExactly(new Grants.Task("api.1.abcdef", "api", addresses, ALIASES));
     }
 
     @Test

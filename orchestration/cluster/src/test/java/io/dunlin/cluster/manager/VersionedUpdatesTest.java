@@ -40,6 +40,7 @@ class VersionedUpdatesTest {
     private final List<Duration> pauses = new ArrayList<>();
     private final Watches watches = new Watches(
             view -> new Assignments(0, view, List.of()),
+            TaskHostnames.NONE,
             new UpdatePacer((pause, task) -> {
                 pauses.add(pause);
                 timers.add(task);
@@ -136,7 +137,7 @@ class VersionedUpdatesTest {
                 NodeView view = Views.of(state, follower.id);
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
-                assertThat(received.allocations()).isEqualTo(new AllocationCache().of(state, view, true));
+                assertThat(received.allocations()).isEqualTo(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
             }
         }
     }

@@ -27,7 +27,10 @@ class WatchesTest {
 
     private final ClusterState state = ClusterState.empty();
     private final Watches watches = new Watches(
-            view -> new Assignments(0, view, List.of()), new UpdatePacer((_, endOfPause) -> endOfPause.run()), 0);
+            view -> new Assignments(0, view, List.of()),
+            TaskHostnames.NONE,
+            new UpdatePacer((_, endOfPause) -> endOfPause.run()),
+            0);
     private final Map<String, CompletableFuture<Assignments>> news = new HashMap<>();
     private long number;
 

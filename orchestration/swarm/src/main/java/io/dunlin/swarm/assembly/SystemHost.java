@@ -1,6 +1,7 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.swarm.tasks.GrantedHostnames;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.function.Supplier;
@@ -13,6 +14,6 @@ public final class SystemHost {
     private SystemHost() {}
 
     public static Host get() {
-        return Host.of(CLOCK.get(), ENTROPY.get());
+        return Host.of(CLOCK.get(), ENTROPY.get()).hostnames(new GrantedHostnames());
     }
 }

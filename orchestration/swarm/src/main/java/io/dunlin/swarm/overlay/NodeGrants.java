@@ -7,12 +7,15 @@ import io.dunlin.ipam.Address;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Admission.Authority;
+import io.dunlin.node.managers.Allocations.Alias;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +64,13 @@ final class NodeGrants {
         return addresses.containsAll(earlier.addresses)
                 && source.services().equals(earlier.source.services())
                 && source.grants().equals(earlier.source.grants());
+    }
+
+    /** Returns the aliases of the node's tasks. */
+    Set<Alias> aliases(Vni network) {
+        return tasksByName.values().stream()
+                .flatMap(task -> task.aliases().stream().map(alias -> new Alias(network, task.name(), alias)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether the node may define a service that the managers do not know. */

@@ -27,6 +27,9 @@ record ReservedNames(
 
     private static final Pattern UNSLOTTED = Pattern.compile("(.+)\\.[0-9a-z]{6}");
 
+    /** The form of the name that Docker gives a task: service, slot or node ID, and ID. */
+    private static final Pattern FULL = Pattern.compile("(.+)\\.(?:[0-9]+|[0-9a-z]{25})\\.[0-9a-z]{25}");
+
     /** The length at which a task's name has only the beginning of its service's name. */
     private static final int MAX_NAME_LENGTH = 63;
 
@@ -77,6 +80,7 @@ record ReservedNames(
     private boolean namesTasks(String name) {
         return name.startsWith(TASKS_PREFIX) && namesService(name.substring(TASKS_PREFIX.length()))
                 || matches(SLOTTED, name, services)
+                || matches(FULL, name, services)
                 || matches(UNSLOTTED, name, global);
     }
 

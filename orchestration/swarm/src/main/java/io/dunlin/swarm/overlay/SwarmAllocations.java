@@ -12,6 +12,7 @@ import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -148,6 +149,24 @@ final class SwarmAllocations implements Allocations {
     @Override
     public boolean requiresVerified() {
         return source != null && source.view().requiresVerified();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Unchanged grants are shared between snapshots.
+    public List<Alias> aliasesMissingFrom(Allocations other) {
+        Map<Integer, Network> others = other instanceof SwarmAllocations that ? that.byVni : Map.of();
+        var missing = new ArrayList<Alias>();
+        byVni.forEach((vni, network) -> network.nodes.forEach((node, grants) -> {
+            Network counterpart = others.get(vni);
+            NodeGrants known = counterpart == null ? null : counterpart.nodes.get(node);
+            if (known != grants) {
+                Set<Alias> shared = known == null ? Set.of() : known.aliases(new Vni(vni));
+                grants.aliases(new Vni(vni)).stream()
+                        .filter(alias -> !shared.contains(alias))
+                        .forEach(missing::add);
+            }
+        }));
+        return missing;
     }
 
     private boolean hasRoster() {

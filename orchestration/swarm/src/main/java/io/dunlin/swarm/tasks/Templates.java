@@ -124,6 +124,16 @@ public final class Templates {
         return result;
     }
 
+    /**
+     * Returns the host name that {@link #expand} would set.
+     *
+     * @throws IllegalArgumentException if its template or the result is invalid
+     */
+    Optional<String> hostname(TaskSpec spec) {
+        return spec.get(TaskOption.HOSTNAME)
+                .map(hostname -> spec.isSet(TaskOption.TEMPLATES) ? expandHostname(hostname) : hostname);
+    }
+
     private String expandHostname(String template) {
         String hostname = expand(template, "the host name");
         try {

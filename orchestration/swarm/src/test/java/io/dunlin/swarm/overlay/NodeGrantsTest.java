@@ -40,8 +40,8 @@ class NodeGrantsTest {
 
     private static NodeGrants node(Optional<Scope> scope) {
         List<Grants.Task> tasks = List.of(
-                new Grants.Task("web.1.aaaaaa", "web", List.of(WEB)),
-                new Grants.Task("api.1.bbbbbb", "api", List.of()));
+                new Grants.Task("web.1.aaaaaa", "web", List.of(WEB), List.of()),
+                new Grants.Task("api.1.bbbbbb", "api", List.of(), List.of()));
         var grants = new Grants(scope.isEmpty() ? tasks : List.of(), List.of(INGRESS), scope, true);
         return new NodeGrants(new Entry("n", OWN, List.of(), Optional.of(grants)));
     }
@@ -95,6 +95,14 @@ class NodeGrantsTest {
     void namesThatResolveToTasksAreReserved(String name, boolean isForEndpoints, boolean isForServices) {
         assertThat(ATTACHABLE.allowsEndpoint(name)).isEqualTo(isForEndpoints);
         assertThat(ATTACHABLE.allowsService(name)).isEqualTo(isForServices);
+    }
+
+    @Test
+    void theNameThatDockerGivesATaskIsReserved() {
+        String id = "x7k2p".repeat(5);
+        assertThat(ATTACHABLE.allowsService("web.1." + id)).isFalse();
+        assertThat(ATTACHABLE.allowsService("agent." + id + "." + id)).isFalse();
+        assertThat(ATTACHABLE.allowsService("manual.1." + id)).isTrue();
     }
 
     @Test

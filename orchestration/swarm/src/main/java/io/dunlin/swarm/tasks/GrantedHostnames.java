@@ -1,0 +1,50 @@
+package io.dunlin.swarm.tasks;
+
+import io.dunlin.cluster.manager.TaskHostnames;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeDescription;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
+import java.util.Optional;
+
+/**
+ * Finds a task's host name on a manager, with the same result as its {@link Assignment}. The task's node is not asked,
+ * because it could then claim any name in DNS.
+ */
+public final class GrantedHostnames implements TaskHostnames {
+    @Override
+    public Optional<String> of(ClusterState state, TaskEntry task, String network) {
+        ServiceEntry service = state.service(task.service()).orElse(null);
+        // Most tasks have no host name, and a new manager would otherwise parse the specifications of all of them.
+        if (service == null || !task.run().contains(TaskOption.HOSTNAME.name())) {
+            return Optional.empty();
+        }
+        try {
+            TaskSpec spec = TaskSettings.read(task.run());
+            if (spec.isSet(TaskOption.ISOLATED) && isIngress(state, network)) {
+                return Optional.empty(); // No other task can reach it there.
+            }
+            return templates(state, service, task).hostname(spec).filter(name -> !name.equalsIgnoreCase("localhost"));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty(); // The task's node reports the same error as the task's failure.
+        }
+    }
+
+    private static boolean isIngress(ClusterState state, String network) {
+        return state.networks().stream().anyMatch(each -> each.isIngress() && each.id().equals(network));
+    }
+
+    private static Templates templates(ClusterState state, ServiceEntry service, TaskEntry task) {
+        NodeDescription host = state.description(task.node());
+        String name = new NodeView.Task(task.id(), service.id(), task.slot(), "", true, false).name(service.name());
+        return new Templates(
+                new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
+                new Templates.Node(task.node(), host.hostname(), host.os(), host.architecture()),
+                new Templates.Task(task.id(), name, task.slot()));
+    }
+}
