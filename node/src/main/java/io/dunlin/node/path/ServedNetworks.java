@@ -22,6 +22,11 @@ public final class ServedNetworks {
         return Arrays.binarySearch(vnis, vni) >= 0;
     }
 
+    /** Removes a network that the node has left. Does nothing if it is absent. */
+    public void remove(int vni) {
+        vnis = Arrays.stream(vnis).filter(other -> other != vni).toArray();
+    }
+
     /** Adds a network. Does nothing if it is already present. */
     public void add(int vni) {
         if (!contains(vni)) {

@@ -166,6 +166,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         watches.closeNetwork(vni);
         publishPending();
         publish(directory.getPlain().with(edit -> edit.removeZone(vni)));
+        served.remove(vni.value());
     }
 
     // Services.

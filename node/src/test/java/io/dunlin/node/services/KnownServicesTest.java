@@ -97,6 +97,17 @@ class KnownServicesTest {
     }
 
     @Test
+    void aClosedNetworkNoLongerPassesThroughTheLoadBalancer() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        services.publishAndNotify();
+        assertThat(services.served().isEmpty()).isFalse();
+
+        services.closed(VNI);
+
+        assertThat(services.served().isEmpty()).isTrue();
+    }
+
+    @Test
     void backendsAreTheEndpointsThatCarryTheNameWhicheverWasFirst() {
         services.entered(backend("a", "web.1", "10.0.0.11"));
         assertThat(service("web")).isNull();
