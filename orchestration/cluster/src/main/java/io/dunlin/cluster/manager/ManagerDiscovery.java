@@ -65,6 +65,7 @@ final class ManagerDiscovery implements Closeable {
         try {
             while (true) {
                 removeFormerManagers();
+                rpc.closeExpired(); // The last manager makes no calls.
                 exchangeWithAll();
                 host.pause(INTERVAL);
             }

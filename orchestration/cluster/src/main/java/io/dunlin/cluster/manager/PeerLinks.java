@@ -98,6 +98,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
                     byte[] first = queue.poll(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
                     if (first == null) {
                         if (queues.computeIfPresent(node, (_, self) -> queue.isEmpty() ? null : self) == null) {
+                            rpc.closeExpired();
                             return;
                         }
                         continue;

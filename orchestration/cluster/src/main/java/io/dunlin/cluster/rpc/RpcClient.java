@@ -4,6 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Deque;
@@ -22,6 +23,9 @@ import javax.net.ssl.SSLContext;
  */
 public final class RpcClient implements Closeable {
     private static final Duration MAX_IDLE_WITHOUT_PING = Duration.ofSeconds(1);
+
+    /** The time after which the server has closed its end of an unused connection. */
+    private static final Duration MAX_IDLE = RpcServer.IDLE_TIMEOUT;
 
     /** The timeout for connecting and for a ping. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -68,6 +72,7 @@ public final class RpcClient implements Closeable {
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
+        closeExpired();
         Deque<Idle> pool = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedDeque<>());
         Idle taken = take(to, pool);
         try {
@@ -86,6 +91,25 @@ public final class RpcClient implements Closeable {
         } catch (IOException e) {
             closeAll(taken, pool);
             throw e;
+        }
+    }
+
+    /**
+     * Closes the pooled connections that the server has given up. Nothing else would close those to a former manager, or
+     * those that were opened for a burst of calls. Every call does this, so only a client that falls silent needs it.
+     */
+    public void closeExpired() {
+        long now = nanoClock.getAsLong();
+        for (Deque<Idle> pool : idle.values()) {
+            for (Idle each : pool) {
+                if (now - each.since >= MAX_IDLE.toNanos() && pool.remove(each)) {
+                    try {
+                        close(each.link);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException("cannot close the idle connection to " + each.link, e);
+                    }
+                }
+            }
         }
     }
 

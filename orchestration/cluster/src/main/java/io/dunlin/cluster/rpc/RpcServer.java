@@ -31,7 +31,7 @@ public final class RpcServer implements Closeable {
     private static final Duration UNAUTHENTICATED_TIMEOUT = Duration.ofSeconds(10);
 
     /** The idle timeout of an authenticated connection, after which the peer must reconnect. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
 

@@ -21,7 +21,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,44 @@ class RpcClientTest {
                             .isEqualTo("platform");
                 }
             }
+        }
+    }
+
+    @Test
+    void aConnectionToAManagerThatIsNoLongerCalledIsClosed() throws Exception {
+        RootCa root = RootCa.create("swarm", Instant.now(), random);
+        SSLContext tls = issue(root, List.of(root.certificatePem()));
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        var now = new AtomicLong();
+        var connection = new AtomicReference<Thread>();
+        try (RpcServer former = RpcServer.open(anyPort, () -> tls, () -> new ThreadRecorder(connection));
+                RpcServer current = RpcServer.open(anyPort, () -> tls, ThreadReporter::new);
+                var client = new RpcClient(() -> tls, now::get)) {
+            var _ = client.call(former.address(), REQUEST, TIMEOUT);
+            Thread first = Objects.requireNonNull(connection.get());
+            now.addAndGet(RpcServer.IDLE_TIMEOUT.toNanos() - 1);
+            var _ = client.call(former.address(), REQUEST, TIMEOUT);
+            assertThat(connection.get()).isSameAs(first);
+
+            now.addAndGet(RpcServer.IDLE_TIMEOUT.toNanos());
+            var _ = client.call(current.address(), REQUEST, TIMEOUT);
+
+            // The server measures its own timeout in real time, so it is the client that ends the connection.
+            assertThat(first.join(TIMEOUT)).isTrue();
+        }
+    }
+
+    /** Records the thread that serves a connection. */
+    private record ThreadRecorder(AtomicReference<Thread> thread) implements RpcServer.Handler {
+        @Override
+        public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
+            return Optional.of(new RpcServer.Client("node", true));
+        }
+
+        @Override
+        public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
+            thread.set(Thread.currentThread());
+            return new byte[0];
         }
     }
 
