@@ -101,7 +101,16 @@ public final class NamespaceResolvConf {
         Path directory = root.resolve(namespace);
         boolean isOwnDirectory = Files.notExists(directory) || servers.hasOwnDirectory(namespace);
         Files.createDirectories(directory);
-        Outcome outcome = servers.write(namespace, isOwnDirectory, format(nameservers, search));
+        Outcome outcome;
+        try {
+            outcome = servers.write(namespace, isOwnDirectory, format(nameservers, search));
+        } catch (IOException e) {
+            // Without the file, nothing would show that this node has created the directory.
+            if (isOwnDirectory) {
+                removeDirectory(directory);
+            }
+            throw e;
+        }
         if (outcome != Outcome.KEPT) {
             if (isOwnDirectory) {
                 ownDirectories.add(namespace);

@@ -56,6 +56,18 @@ class NamespaceResolvConfTest {
         files.remove("web1");
     }
 
+    /** A task that is stopped while it starts is interrupted. */
+    @Test
+    void anInterruptedWriteLeavesNoDirectory() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> write(files, "web1")).isInstanceOf(IOException.class);
+        } finally {
+            var _ = Thread.interrupted();
+        }
+        assertThat(names(root)).isEmpty();
+    }
+
     @Test
     void keepsAForeignFile() throws IOException {
         put("web1", "nameserver 9.9.9.9\n");
