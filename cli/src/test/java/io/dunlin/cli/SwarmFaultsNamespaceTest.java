@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -24,9 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scales and updates a service while its workers are stopped, killed and cut off, and then removes it. No address,
- * process, namespace or file of its tasks may remain. The manager runs throughout, and its heap, threads and
- * descriptors must not grow after the first pass.
+ * Scales and updates a service while its hosts are stopped, killed and cut off, and then removes it with its network and
+ * secret. No address, process, namespace, file, listener, network or metric of them may remain on any host. In every other
+ * pass, all three hosts are managers. The first host runs throughout, and its heap, threads and descriptors must not grow
+ * after the first pass.
  *
  * <p>With {@code -Plong} the test takes an hour. {@code -Ddunlin.seed} selects the faults, and {@code -Ddunlin.minutes}
  * sets the duration.
@@ -38,12 +41,13 @@ class SwarmFaultsNamespaceTest {
     /** Enough for the two rounds after which a node collects an address, on a busy machine. */
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(3);
 
-    private static final Pattern TASK_NAME = Pattern.compile("job\\.\\d+\\.[0-9a-z]{6}");
+    private static final Path SECRETS = Path.of("/run/dunlin-secrets");
 
     /** An argument that tells this test's tasks from all other processes. */
     private final String seconds = "9999." + ProcessHandle.current().pid();
 
     private final List<String> history = new ArrayList<>();
+    private final Set<String> seenTasks = new HashSet<>();
 
     @TempDir
     private Path directory;
@@ -54,7 +58,7 @@ class SwarmFaultsNamespaceTest {
 
     @BeforeEach
     void start() throws IOException {
-        swarm = SwarmLab.start(directory, "sleep", "setsid", "pgrep");
+        swarm = SwarmLab.start(directory, "sleep", "setsid", "pgrep", "ss", "curl", "busybox");
     }
 
     @AfterEach
@@ -63,6 +67,8 @@ class SwarmFaultsNamespaceTest {
             swarm.close();
             processes().forEach(ProcessHandle::destroyForcibly);
             taskIds().forEach(id -> Program.run(NamespaceLab.SHORT, List.of("ip", "netns", "del", "dunlin-" + id)));
+            taskFiles(taskIds())
+                    .forEach(file -> Program.run(NamespaceLab.SHORT, List.of("rm", "-rf", file.toString())));
         }
     }
 
@@ -79,10 +85,11 @@ class SwarmFaultsNamespaceTest {
         await(swarm::logTails, () -> taskIds().size() == 3 && !processes().isEmpty());
         await(swarm::logTails, () -> run("network", "inspect", "back").contains("keep."));
 
-        runPass(random);
+        int pass = 1;
+        runPass(random, pass);
         Footprint first = footprint();
         do {
-            runPass(random);
+            runPass(random, ++pass);
         } while (System.nanoTime() - end < 0);
         Footprint last = footprint();
 
@@ -99,50 +106,127 @@ class SwarmFaultsNamespaceTest {
         return swarm.host(1).command(command);
     }
 
-    private void runPass(Random random) {
-        run("service", "create", "--detach", "--name=job", "--network=back", "--replicas=6", "--", "sleep", seconds);
-        for (int i = 0; i < EVENTS_PER_PASS; i++) {
-            run("service", "scale", "--detach", "job=" + random.nextInt(8));
-            pause(Duration.ofMillis(random.nextInt(400)));
-            inject(random, swarm.host(2 + random.nextInt(2)));
+    /** Runs a command that can be repeated, because it fails while the managers elect a leader. */
+    private void runEventually(String... command) {
+        var all = new ArrayList<>(List.of(command));
+        all.add("--control=" + swarm.host(1).socket());
+        await(() -> all + " after " + history + swarm.logTails(), () -> Machine.succeeds(all.toArray(String[]::new)));
+    }
+
+    private void runPass(Random random, int pass) throws IOException {
+        boolean hasThreeManagers = pass % 2 == 1;
+        history.add("pass " + pass);
+        List<String> listeners = listeners();
+        if (hasThreeManagers) {
+            setRoles("promote", "Reachable");
         }
-        run("service", "rm", "job");
-        awaitNone(
-                "addresses",
-                () -> TASK_NAME
-                        .matcher(run("network", "inspect", "back"))
-                        .results()
-                        .map(MatchResult::group)
-                        .toList());
+        String job = "job" + pass;
+        create(job);
+        for (int i = 0; i < EVENTS_PER_PASS; i++) {
+            runEventually("service", "scale", "--detach", job + "=" + random.nextInt(8));
+            pause(Duration.ofMillis(random.nextInt(400)));
+            seenTasks.addAll(taskIds());
+            inject(random, job, swarm.host(hasThreeManagers ? 1 + random.nextInt(3) : 2 + random.nextInt(2)));
+        }
+        if (hasThreeManagers) {
+            setRoles("demote", "-");
+            awaitManagerStatus("h1", "Leader");
+        }
+        seenTasks.addAll(taskIds());
+        run("service", "rm", job);
+        runEventually("secret", "rm", job + "-secret");
+        runEventually("network", "rm", job + "-net");
+
+        awaitNone("addresses", () -> linesWith(job, run("network", "inspect", "back")));
         awaitNone(
                 "processes",
                 () -> processes().stream()
                         .filter(process ->
                                 process.info().commandLine().orElse("").endsWith(seconds))
                         .toList());
-        awaitNone("namespaces and directories", this::surplusTaskIds);
+        awaitNone("directories", () -> withoutKeep(taskIds()));
+        awaitNone("namespaces and secrets", () -> taskFiles(withoutKeep(seenTasks)));
+        awaitNone(
+                "listeners",
+                () -> listeners().stream()
+                        .filter(each -> !listeners.contains(each))
+                        .toList());
+        for (int host = 1; host <= 3; host++) {
+            Machine machine = swarm.host(host);
+            awaitNone("networks on " + machine.name(), () -> linesWith(job, machine.command("stats", "--json")));
+            awaitNone("metrics on " + machine.name(), () -> linesWith(job, metrics(machine)));
+        }
+        seenTasks.clear();
     }
 
-    private void inject(Random random, Machine worker) {
-        switch (random.nextInt(8)) {
-            case 0 -> {
-                history.add("kill " + worker.name());
-                worker.kill();
-                worker.start();
-            }
-            case 1 -> {
-                history.add("restart " + worker.name());
-                worker.stop();
-                worker.start();
-            }
-            case 2 -> {
-                history.add("cut off " + worker.name());
-                swarm.namespaces().ip(worker.name(), "link", "set", NamespaceLab.UNDERLAY, "down");
-                pause(Duration.ofSeconds(random.nextInt(12)));
-                swarm.namespaces().ip(worker.name(), "link", "set", NamespaceLab.UNDERLAY, "up");
-            }
-            case 3 -> run("service", "update", "--detach", "--force", "job");
-            default -> run("service", "scale", "--detach", "job=0");
+    /** Creates a service with a network, a secret and ports of its own, and checks that the test can see them. */
+    private void create(String job) throws IOException {
+        int before = listeners().size();
+        Path secret = Files.writeString(directory.resolve("secret"), "password");
+        run("network", "create", job + "-net");
+        run("secret", "create", job + "-secret", secret.toString());
+        run(
+                "service",
+                "create",
+                "--detach",
+                "--name=" + job,
+                "--network=" + job + "-net",
+                "--network=back",
+                "--secret=" + job + "-secret",
+                "--publish=target=80",
+                "--publish=target=80,mode=host",
+                "--hostname=" + job + "-host",
+                "--replicas=6",
+                "--",
+                "busybox",
+                "httpd",
+                "-f",
+                "-r",
+                seconds);
+        // Every host opens the routing mesh's port, and one port for each of its tasks.
+        await(() -> listeners() + swarm.logTails(), () -> listeners().size() > before + 3);
+        await(swarm::logTails, () -> run("network", "inspect", "back").contains(job));
+        await(swarm::logTails, () -> taskFiles(taskIds()).stream().anyMatch(file -> file.startsWith(SECRETS)));
+        await(swarm::logTails, () -> swarm.host(2).command("stats", "--json").contains(job));
+        await(swarm::logTails, () -> metrics(swarm.host(2)).contains("service=\"" + job + "\""));
+    }
+
+    /** Promotes or demotes h2 and h3, and waits until each has the given manager status. */
+    private void setRoles(String command, String status) {
+        for (String host : List.of("h2", "h3")) {
+            runEventually("node", command, host);
+            awaitManagerStatus(host, status);
+        }
+    }
+
+    private void awaitManagerStatus(String host, String status) {
+        Pattern row = Pattern.compile(host + " +Ready +Active +" + status);
+        await(() -> run("node", "ls") + history + swarm.logTails(), () -> {
+            runEventually("node", "ls");
+            return row.matcher(run("node", "ls")).find();
+        });
+    }
+
+    private void inject(Random random, String job, Machine host) {
+        int fault = random.nextInt(8);
+        if (fault > 3) {
+            runEventually("service", "scale", "--detach", job + "=0");
+        } else if (fault == 3) {
+            runEventually("service", "update", "--detach", "--force", job);
+        } else if (fault == 2 || host.equals(swarm.host(1))) {
+            // The first host must keep running. When it is cut off, another manager becomes the leader.
+            history.add("cut off " + host.name());
+            swarm.namespaces().ip(host.name(), "link", "set", NamespaceLab.UNDERLAY, "down");
+            pause(Duration.ofSeconds(random.nextInt(12)));
+            swarm.namespaces().ip(host.name(), "link", "set", NamespaceLab.UNDERLAY, "up");
+        } else if (fault == 1) {
+            history.add("restart " + host.name());
+            host.stop();
+            host.start();
+        } else {
+            history.add("kill " + host.name());
+            host.kill();
+            host.start();
         }
     }
 
@@ -157,13 +241,13 @@ class SwarmFaultsNamespaceTest {
             pause(Duration.ofMillis(500));
         }
         assertThat(leftovers.get())
-                .as(() -> what + " after " + history + swarm.logTails())
+                .as(() -> what + " " + leftovers.get() + " after " + history + swarm.logTails())
                 .isEmpty();
     }
 
     private List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses()
-                .filter(process -> process.info().commandLine().orElse("").contains("sleep " + seconds))
+                .filter(process -> process.info().commandLine().orElse("").contains(" " + seconds))
                 .toList();
     }
 
@@ -178,9 +262,41 @@ class SwarmFaultsNamespaceTest {
         return ids;
     }
 
-    private List<String> surplusTaskIds() {
+    private List<String> withoutKeep(Collection<String> tasks) {
         String kept = run("service", "ps", "--json", "keep");
-        return taskIds().stream().filter(id -> !kept.contains(id)).toList();
+        return tasks.stream().filter(id -> !kept.contains(id)).toList();
+    }
+
+    /** Returns what exists of some tasks outside the state directories. */
+    private static List<Path> taskFiles(Collection<String> tasks) {
+        return tasks.stream()
+                .flatMap(id -> Stream.of(
+                        SECRETS.resolve(id), Path.of("/run/netns/dunlin-" + id), Path.of("/etc/netns/dunlin-" + id)))
+                .filter(Files::exists)
+                .toList();
+    }
+
+    /** Returns the host and address of each listening TCP socket. */
+    private List<String> listeners() {
+        return Stream.of("h1", "h2", "h3")
+                .flatMap(host -> swarm.namespaces()
+                        .run(host, "ss", "--no-header", "--listening", "--tcp", "--numeric")
+                        .orFail()
+                        .output()
+                        .lines()
+                        .map(line -> host + " " + line.split("\\s+", -1)[3]))
+                .toList();
+    }
+
+    private String metrics(Machine host) {
+        return swarm.namespaces()
+                .run(host.name(), "curl", "--silent", "--unix-socket", host.socket().toString(), "http://node/metrics")
+                .orFail()
+                .output();
+    }
+
+    private static List<String> linesWith(String word, String text) {
+        return text.lines().filter(line -> line.contains(word)).toList();
     }
 
     private Footprint footprint() throws IOException {
