@@ -302,6 +302,7 @@ class ForgedIdentityTest {
         var real = new SwarmManagers(rogue, host);
         Allocations withoutServices = proxy(Allocations.class, (_, method, arguments) -> switch (method.getName()) {
             case "admit" -> Optional.of(arguments[3]);
+            case "aliasesMissingFrom" -> List.of();
             default -> false;
         });
         Managers lying = proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {

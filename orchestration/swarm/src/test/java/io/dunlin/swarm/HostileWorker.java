@@ -90,9 +90,11 @@ final class HostileWorker implements AutoCloseable {
 
     /** Accepts every endpoint and no service, so that the worker sees no conflict itself. */
     private static Allocations blindToServices() {
-        return proxy(
-                Allocations.class,
-                (_, method, arguments) -> method.getName().equals("admit") ? Optional.of(arguments[3]) : false);
+        return proxy(Allocations.class, (_, method, arguments) -> switch (method.getName()) {
+            case "admit" -> Optional.of(arguments[3]);
+            case "aliasesMissingFrom" -> List.of();
+            default -> false;
+        });
     }
 
     private static AddressAuthority selfServing(AddressAuthority real) {
