@@ -63,7 +63,7 @@ class ArchitectureTest {
             Map.entry("reconcile", Set.of("upkeep")),
             Map.entry("records", Set.of()),
             Map.entry("routes", Set.of()),
-            Map.entry("services", Set.of("local", "path", "peers", "platform", "records")),
+            Map.entry("services", Set.of("local", "managers", "path", "peers", "platform", "records")),
             Map.entry("traversal", Set.of("routes")),
             Map.entry("transit", Set.of("routes")),
             Map.entry("upkeep", Set.of()),

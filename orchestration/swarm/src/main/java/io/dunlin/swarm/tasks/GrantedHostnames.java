@@ -2,21 +2,27 @@ package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.TaskHostnames;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Finds a task's host name on a manager, with the same result as its {@link Assignment}. The task's node is not asked,
  * because it could then claim any name in DNS.
  */
 public final class GrantedHostnames implements TaskHostnames {
+    /**
+     * The placeholders of what a worker reports about itself, and of labels, which can change while the task runs with
+     * its earlier host name.
+     */
+    private static final Pattern UNRELIABLE = Pattern.compile("\\.(Node\\.(Hostname|Platform)|Service\\.Labels)");
+
     @Override
     public Optional<String> of(ClusterState state, TaskEntry task, String network) {
         ServiceEntry service = state.service(task.service()).orElse(null);
@@ -24,12 +30,15 @@ public final class GrantedHostnames implements TaskHostnames {
         if (service == null || !task.run().contains(TaskOption.HOSTNAME.name())) {
             return Optional.empty();
         }
+        if (isIngress(state, network)) {
+            return Optional.empty(); // It would hide an external name from unrelated services.
+        }
         try {
             TaskSpec spec = TaskSettings.read(task.run());
-            if (spec.isSet(TaskOption.ISOLATED) && isIngress(state, network)) {
-                return Optional.empty(); // No other task can reach it there.
+            if (spec.get(TaskOption.HOSTNAME).filter(UNRELIABLE.asPredicate()).isPresent()) {
+                return Optional.empty();
             }
-            return templates(state, service, task).hostname(spec).filter(name -> !name.equalsIgnoreCase("localhost"));
+            return templates(service, task).hostname(spec).filter(name -> !name.equalsIgnoreCase("localhost"));
         } catch (IllegalArgumentException _) {
             return Optional.empty(); // The task's node reports the same error as the task's failure.
         }
@@ -39,12 +48,11 @@ public final class GrantedHostnames implements TaskHostnames {
         return state.networks().stream().anyMatch(each -> each.isIngress() && each.id().equals(network));
     }
 
-    private static Templates templates(ClusterState state, ServiceEntry service, TaskEntry task) {
-        NodeDescription host = state.description(task.node());
+    private static Templates templates(ServiceEntry service, TaskEntry task) {
         String name = new NodeView.Task(task.id(), service.id(), task.slot(), "", true, false).name(service.name());
         return new Templates(
-                new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
-                new Templates.Node(task.node(), host.hostname(), host.os(), host.architecture()),
+                new Templates.Service(service.id(), service.name(), Map.of()),
+                new Templates.Node(task.node(), "", "", ""),
                 new Templates.Task(task.id(), name, task.slot()));
     }
 }

@@ -64,10 +64,17 @@ class GrantedHostnamesTest {
     }
 
     @Test
-    void aTaskHasNoHostnameWhereItIsIsolated() throws IOException {
+    void aWorkerCannotChooseANameThroughItsDescription() throws IOException {
+        for (String template : List.of("a{{.Node.Hostname}}", "a{{ .Node.Platform.OS }}")) {
+            TaskSpec spec = PLAIN.set(TaskOption.TEMPLATES, true).set(TaskOption.HOSTNAME, template);
+            assertThat(hostname(spec, "b")).isEmpty();
+        }
+    }
+
+    @Test
+    void aTaskHasNoHostnameInTheIngressNetwork() throws IOException {
         TaskSpec spec = PLAIN.set(TaskOption.HOSTNAME, "mail.example.com");
-        assertThat(hostname(spec, "i")).contains("mail.example.com");
-        assertThat(hostname(spec.set(TaskOption.ISOLATED, true), "i")).isEmpty();
-        assertThat(hostname(spec.set(TaskOption.ISOLATED, true), "b")).contains("mail.example.com");
+        assertThat(hostname(spec, "i")).isEmpty();
+        assertThat(hostname(spec, "b")).contains("mail.example.com");
     }
 }
