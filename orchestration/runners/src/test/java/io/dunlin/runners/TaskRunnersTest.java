@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,20 @@ class TaskRunnersTest {
         TaskRunners.programs(directory).sweep(Set.of());
 
         assertThat(other).exists();
+    }
+
+    @Test
+    void aTaskThatCannotBeRemovedDoesNotProtectTheOthers() throws IOException {
+        for (String task : List.of("stuck1", "stuck2")) {
+            Files.createDirectories(directory.resolve("tasks/" + task + "/not/empty"));
+        }
+        Path other = Files.createDirectory(directory.resolve("tasks/other"));
+
+        assertThatThrownBy(() -> TaskRunners.programs(directory).sweep(Set.of()))
+                .isInstanceOfSatisfying(
+                        IOException.class, e -> assertThat(e.getSuppressed()).hasSize(1));
+
+        assertThat(other).doesNotExist();
     }
 
     @Test

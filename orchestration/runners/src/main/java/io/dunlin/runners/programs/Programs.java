@@ -267,13 +267,29 @@ public record Programs(Path directory) implements TaskRunner {
                     .filter(task -> !wanted.contains(task))
                     .toList();
         }
+        IOException failure = null;
         for (String task : stale) {
-            if (!finished.contains(task)) {
-                clean(task);
-                files(task).remove();
-            } else if (files(task).started().isPresent() || Files.exists(NAMESPACES.resolve(NAMESPACE + task))) {
-                clean(task);
+            try {
+                sweep(task, finished.contains(task));
+            } catch (IOException e) {
+                if (failure == null) {
+                    failure = e;
+                } else {
+                    failure.addSuppressed(e);
+                }
             }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private void sweep(String task, boolean keepsOutput) throws IOException {
+        if (!keepsOutput) {
+            clean(task);
+            files(task).remove();
+        } else if (files(task).started().isPresent() || Files.exists(NAMESPACES.resolve(NAMESPACE + task))) {
+            clean(task);
         }
     }
 
