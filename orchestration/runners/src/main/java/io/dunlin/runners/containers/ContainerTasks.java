@@ -213,6 +213,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             int run = 0;
             for (Container container : host.api().runs(task.id())) {
                 run = container.run() + 1;
+                killIfRetired(host, container);
                 Optional<ContainerState> state =
                         container.isRetired() ? Optional.empty() : host.api().inspect(container);
                 if (state.isPresent() && state.get().isRunning()) {
@@ -289,15 +290,21 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
                 finished);
     }
 
-    /** Stops the containers of a task that has not been adopted, with its grace period. They are not removed. */
+    /**
+     * Stops the containers of a task that has not been adopted, with its grace period. One that was running is retired,
+     * because an interrupted run must not be adopted and count as successful. None is removed.
+     */
     public void stopUnadopted(String task, TaskSpec spec) throws IOException, InterruptedException {
         HostEngine host = host();
         for (Container container : host.api().runs(task)) {
+            Optional<ContainerState> before = host.api().inspect(container);
+            // Without its network driver, Docker responds only about a minute after the process has exited. The
+            // container is therefore retired first.
+            if (before.filter(ContainerState::isRunning).isPresent()) {
+                host.api().retire(container);
+            }
             var stopped = new CompletableFuture<Boolean>();
-            // Without its network driver, Docker responds only about a minute after the process has exited.
-            var _ = host.api()
-                    .inspect(container)
-                    .filter(state -> state.pid() > 0)
+            var _ = before.filter(state -> state.pid() > 0)
                     .flatMap(state -> ProcessHandle.of(state.pid()))
                     .map(process -> process.onExit().thenRun(() -> stopped.complete(true)));
             BlockingThreads.builder().name("dunlin-stop-container").start(() -> {
@@ -317,6 +324,13 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         host.removeFiles(task);
     }
 
+    /** Kills a container that {@link #stopUnadopted} has retired, but has failed to stop. */
+    private static void killIfRetired(HostEngine host, Container container) throws IOException {
+        if (container.isRetired() && container.state().equals("running")) {
+            host.api().kill(container);
+        }
+    }
+
     /**
      * Stops the containers, and removes those that do not belong to a finished task. One failure does not hold up the
      * other containers.
@@ -328,6 +342,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         for (Container container : containers) {
             boolean isKept = finished.contains(container.task());
             try {
+                killIfRetired(host, container);
                 if (container.isRetired()) {
                     if (!isKept) {
                         host.finished().remove(container);

@@ -206,6 +206,12 @@ public record Programs(Path directory) implements TaskRunner {
      * kept.
      */
     private void clean(String task) throws IOException {
+        release(task);
+        files(task).deleteProcessState();
+    }
+
+    /** Like {@link #clean}, but keeps the process state, from which {@link #adopt} reads the exit code. */
+    private void release(String task) throws IOException {
         String namespace = NAMESPACE + task;
         new TaskProcesses(task, namespace).kill();
         Optional<ProcessIdentity> logger = files(task).logger();
@@ -217,7 +223,6 @@ public record Programs(Path directory) implements TaskRunner {
         }
         LIMITS.remove(task);
         new SecretFiles(task).remove();
-        files(task).deleteProcessState();
     }
 
     /**
@@ -235,7 +240,10 @@ public record Programs(Path directory) implements TaskRunner {
         }
     }
 
-    /** Stops a program that has not been adopted, with its stop signal and grace period. Its files are kept. */
+    /**
+     * Stops a program that has not been adopted, with its stop signal and grace period. Its exit code is kept only if
+     * it had exited already, because an interrupted program must not count as successful.
+     */
     public void stopUnadopted(String task, TaskSpec spec) throws IOException, InterruptedException {
         TaskFiles files = files(task);
         Optional<ProcessIdentity> started = files.started();
@@ -247,8 +255,10 @@ public record Programs(Path directory) implements TaskRunner {
             SessionLeader leader = SessionLeader.adopted(process.get(), files);
             TaskProcesses.signalGroup(leader.pid(), spec.stopSignal().orElse("TERM"));
             var _ = SessionLeader.completesWithin(leader.ended(), spec.stopGrace());
+            clean(task);
+        } else {
+            release(task);
         }
-        new TaskProcesses(task, NAMESPACE + task).kill();
     }
 
     @Override
