@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what each way of stopping a node with live restore does to a program task and a container task. */
 @Tag("slow")
@@ -54,8 +54,8 @@ class LiveRestoreNamespaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"stop-tasks", "leave --force"})
-    void aNodeThatWaitsForItsAddressStopsTheTasksThatSurvived(String command, @TempDir Path directory)
+    @CsvSource({"stop-tasks, restart", "stop-tasks, leave", "leave --force, nothing"})
+    void aNodeThatWaitsForItsAddressStopsTheTasksThatSurvived(String command, String next, @TempDir Path directory)
             throws IOException {
         Optional<String> obstacle = DockerHost.obstacle("curl", "pgrep");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
@@ -75,15 +75,29 @@ class LiveRestoreNamespaceTest {
             host.overlay(("swarm " + command).split(" "));
             assertThat(servers(host)).isEmpty();
             assertThat(signalled).exists();
+            assertThat(host.run("ip", "netns").output()).doesNotContain("dunlin-");
 
             if (command.equals("stop-tasks")) {
                 lab.ip("h1", "address", "add", host.address() + "/24", "dev", NamespaceLab.UNDERLAY);
                 await(host::logTail, () -> host.nodeLog().contains("is ready"));
                 await(host::logTail, () -> host.overlay("service", "ls").split(" 0/1", -1).length == 4);
                 assertThat(servers(host)).isEmpty();
+                assertThat(host.nodeLog()).doesNotContain("unsupervised");
+                for (String service : List.of("box", "program", "db")) {
+                    assertThat(host.overlay("service", "ps", service)).doesNotContain("exit code", "no runner");
+                }
+            }
+            if (next.equals("restart")) {
                 host.stopNode("TERM");
                 host.startSwarmNode("is ready", "--live-restore");
                 awaitAnswers(host);
+            } else if (next.equals("leave")) {
+                host.overlay("swarm", "leave", "--force");
+                await(host::logTail, () -> host.docker("ps", "--all", "--quiet").isBlank());
+                await(
+                        host::logTail,
+                        () -> !host.docker("network", "ls", "--format", "{{.Driver}}")
+                                .contains("dunlin"));
             }
         }
     }

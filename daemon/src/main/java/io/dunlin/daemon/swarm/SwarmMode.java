@@ -56,7 +56,7 @@ final class SwarmMode implements ClusterMode {
     /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
-    /** Whether {@link #agent} is open and has runners. It becomes true only under this object's lock. */
+    /** Whether {@link #agent} is open. It becomes true only under this object's lock. */
     private volatile boolean isSupervising;
 
     /** Whether the tasks were stopped without an agent, so that the next one must not start any. Guarded by this. */
@@ -228,10 +228,10 @@ final class SwarmMode implements ClusterMode {
                 .toList();
         Optional<ContainerTasks> containers =
                 plan.docker().map(run -> containers(run).logTo(log));
-        List<TaskRunner> runners = areTasksStopped ? List.of() : runners(containers, log);
-        SwarmAgent started = membership.startAgent(node, networks, new SwarmAgent.Settings(runners, true, log));
+        var settings = new SwarmAgent.Settings(runners(containers, log), true, log);
+        SwarmAgent started = membership.startAgent(node, networks, areTasksStopped ? settings.stopped() : settings);
         agent = started;
-        isSupervising = !areTasksStopped;
+        isSupervising = true;
         areTasksStopped = false;
         runningSwarm.set(controlOf(started));
         return new Running(

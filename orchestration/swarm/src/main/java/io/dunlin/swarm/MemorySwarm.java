@@ -140,7 +140,7 @@ public final class MemorySwarm implements AutoCloseable {
                 membership,
                 node,
                 (overlay, reconciler, agent) -> new SwarmAgent(part, host, overlay, reconciler, agent),
-                new SwarmAgent.Settings(runners, false, log, name));
+                new SwarmAgent.Settings(runners, false, log, name, true));
         var added = new SwarmNode(embedded, null);
         members.put(name, new Member(added, part, at));
         return added;

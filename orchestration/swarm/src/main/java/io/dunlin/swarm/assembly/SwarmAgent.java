@@ -44,15 +44,26 @@ public final class SwarmAgent implements AutoCloseable {
      * @param publishesPorts whether to open the swarm's published ports on this host
      * @param log receives log lines, on any thread
      * @param hostname the host's name, for placement constraints and templates
+     * @param startsTasks whether the node accepts and starts tasks
      */
-    public record Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log, String hostname) {
+    public record Settings(
+            List<TaskRunner> runners,
+            boolean publishesPorts,
+            Consumer<String> log,
+            String hostname,
+            boolean startsTasks) {
         public Settings {
             runners = List.copyOf(runners);
         }
 
         /** Creates settings with the name of the host that this JVM runs on. */
         public Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log) {
-            this(runners, publishesPorts, log, HostDescription.hostname());
+            this(runners, publishesPorts, log, HostDescription.hostname(), true);
+        }
+
+        /** Returns the settings for a node whose tasks were stopped before it had an agent. */
+        public Settings stopped() {
+            return new Settings(runners, publishesPorts, log, hostname, false);
         }
     }
 
@@ -67,6 +78,7 @@ public final class SwarmAgent implements AutoCloseable {
                 settings.runners(),
                 HostResources.get(),
                 settings.hostname(),
+                settings.startsTasks(),
                 networks,
                 settings.log());
         this.swarm = new ManagedSwarm(membership, host, node, tasks::containerHealth);

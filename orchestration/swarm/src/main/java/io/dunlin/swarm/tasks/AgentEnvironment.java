@@ -12,13 +12,25 @@ import java.util.function.Function;
  * @param hostname the host's name; if empty, the node's name is reported instead
  * @param attachments creates the network attachments of a task
  * @param log receives log messages
+ * @param startsTasks false if the node's tasks have been stopped, so that none may start
  */
 public record AgentEnvironment(
         Host host,
         ThreadFactory threads,
         String hostname,
         Function<Assignment, TaskAttachments> attachments,
-        Consumer<String> log) {
+        Consumer<String> log,
+        boolean startsTasks) {
+    /** Creates the environment of an agent that starts tasks. */
+    public AgentEnvironment(
+            Host host,
+            ThreadFactory threads,
+            String hostname,
+            Function<Assignment, TaskAttachments> attachments,
+            Consumer<String> log) {
+        this(host, threads, hostname, attachments, log, true);
+    }
+
     /** Returns a thread that has not been started. */
     public Thread newThread(String name, Runnable code) {
         Thread thread = threads.newThread(code);

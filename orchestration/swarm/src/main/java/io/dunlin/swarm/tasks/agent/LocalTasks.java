@@ -260,7 +260,7 @@ final class LocalTasks {
                 local.isAbandoned = true;
                 onChanged.run();
             });
-            if (task.isWanted()) {
+            if (task.isWanted() && environment.startsTasks()) {
                 LOG.info(
                         environment.log(),
                         "starting a task of service " + assignment.service() + ": " + assignment.spec());

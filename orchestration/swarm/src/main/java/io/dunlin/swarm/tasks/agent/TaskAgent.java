@@ -73,7 +73,7 @@ public final class TaskAgent implements AutoCloseable {
             Resources capacity,
             TaskNetworks networks,
             Consumer<String> log) {
-        this(member, host, runners, capacity, "", networks, log);
+        this(member, host, runners, capacity, "", true, networks, log);
     }
 
     /**
@@ -82,6 +82,7 @@ public final class TaskAgent implements AutoCloseable {
      * @param runners one runner for each kind of task; if empty, the node reports that it runs no tasks
      * @param capacity the resources that this node's tasks may reserve
      * @param hostname the host's name; if empty, the node's name is reported instead
+     * @param startsTasks false if the node's tasks have been stopped, so that the agent only reports how they ended
      * @param log receives log messages
      */
     public TaskAgent(
@@ -90,6 +91,7 @@ public final class TaskAgent implements AutoCloseable {
             List<TaskRunner> runners,
             Resources capacity,
             String hostname,
+            boolean startsTasks,
             TaskNetworks networks,
             Consumer<String> log) {
         this(
@@ -101,7 +103,8 @@ public final class TaskAgent implements AutoCloseable {
                         BlockingThreads.builder().factory(),
                         hostname,
                         task -> new OverlayAttachments(networks, task),
-                        log));
+                        log,
+                        startsTasks));
     }
 
     public TaskAgent(ClusterMember member, List<TaskRunner> all, Resources capacity, AgentEnvironment environment) {
@@ -165,6 +168,10 @@ public final class TaskAgent implements AutoCloseable {
                     environment.hostname().isEmpty() ? view.name() : environment.hostname(), runners.labels());
             if (member.isRemoved() || member.isClone()) {
                 tasks.reconcile(view, List.of(), List.of(), description); // They run on another host.
+            } else if (!environment.startsTasks()) {
+                // As in a shutdown, this report comes first, so that the managers do not reschedule the tasks here.
+                offer(new NodeCapacity(List.of(), Resources.NONE, description), view.isExtended());
+                tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
             } else {
                 tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
                 offer(new NodeCapacity(runners.offeredKinds(tasks.kinds()), resources, description), view.isExtended());
@@ -269,7 +276,7 @@ public final class TaskAgent implements AutoCloseable {
         try {
             Optional<NodeCapacity> last = stopReconciling();
             List<TaskSupervisor> all = tasks.close();
-            if (last.isPresent() && !all.isEmpty()) {
+            if (last.isPresent() && !all.isEmpty() && environment.startsTasks()) {
                 var kinds = new ArrayList<>(last.get().kinds());
                 kinds.add(TaskKinds.RESTARTING);
                 reports.offer(new NodeCapacity(kinds, resources, last.get().description()));

@@ -278,6 +278,11 @@ public final class TaskSupervisor {
         try {
             task = execution.adopt();
             isAdopted = task.isPresent() && !hasStarted;
+            if (task.isEmpty() && !environment.startsTasks()) {
+                hasStarted = true; // The task was stopped before the agent began, so there is no leftover to sweep.
+                stopForShutdown();
+                return new RunResult.Stopped();
+            }
             while (task.isEmpty() && reports.mayBeClone()) {
                 if (isStopRequested()) {
                     return new RunResult.Stopped();

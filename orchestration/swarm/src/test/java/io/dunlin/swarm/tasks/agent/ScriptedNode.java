@@ -76,6 +76,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile boolean isOnProbation;
     volatile boolean isClone;
     volatile boolean hasLeft;
+    volatile boolean startsTasks = true;
 
     /** Whether the service has healthy tasks on other nodes. */
     volatile boolean isServedByOthers;
@@ -270,7 +271,7 @@ final class ScriptedNode implements AutoCloseable {
                 scripted,
                 List.of(new Runner()),
                 new Resources(1000, 1 << 30),
-                new AgentEnvironment(time.host(), time, "host-b", _ -> new Attachments(), _ -> {}));
+                new AgentEnvironment(time.host(), time, "host-b", _ -> new Attachments(), _ -> {}, startsTasks));
     }
 
     /** Creates the service, and assigns its task to this node. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.ProbeResult;
@@ -106,6 +107,33 @@ class TaskRestartsTest {
         assertThat(node.status()).isEqualTo("COMPLETE NONE lost when its node restarted");
         assertThat(node.runs).hasSize(1).allMatch(run -> run.isSwept);
         assertThat(node.logs).containsExactly(TASK);
+    }
+
+    private void restartAfterStopTasks() {
+        node.crash();
+        node.loseTask();
+        node.startsTasks = false;
+        node.restart();
+    }
+
+    @Test
+    void anAgentWhoseTasksWereStoppedReportsAShutdownAndCanLeave() {
+        node.assign(PROGRAM);
+        restartAfterStopTasks();
+        node.advance(60);
+        assertThat(node.swarm.tasks()).isEmpty();
+        assertThat(node.runs).hasSize(1);
+        assertThat(node.capacity().kinds()).isEmpty();
+        assertThat(node.capacity().resources()).isEqualTo(Resources.NONE);
+        node.leaveSwarm();
+        assertThat(node.hasLeft).isTrue();
+    }
+
+    @Test
+    void anAgentWhoseTasksWereStoppedCompletesATaskThatRunsOnce() {
+        node.assign(ONCE);
+        restartAfterStopTasks();
+        assertThat(node.status()).isEqualTo("COMPLETE NONE stopped because its node was shut down");
     }
 
     @Test
