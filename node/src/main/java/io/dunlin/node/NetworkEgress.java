@@ -64,6 +64,10 @@ final class NetworkEgress {
                     subject
                             + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
         }
+        if (namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route()) {
+            // The route may lead to the device of another network, which an earlier node has left and none may resume.
+            namespaceInfo = node.platform().deleteAbandonedDefaultRoutes(endpoint);
+        }
         open(endpoint);
         return withDefaultRoutes(endpoint, options.yieldsToRoutes(), namespaceInfo);
     }

@@ -81,9 +81,14 @@ class MulticastNamespaceTest {
     }
 
     private OverlayNetwork start(int number) throws IOException {
+        return start(number, true);
+    }
+
+    private OverlayNetwork start(int number, boolean hasOffloads) throws IOException {
         String name = "n" + number;
         nodes.add(loopback.start(loopback.config(name, "127.0.205.1" + number)
                 .socket(SocketKind.LINUX)
+                .offloads(hasOffloads)
                 .gossip(loopback.gossip(name))));
         return nodes.getLast().network(NETWORK, MULTICAST);
     }
@@ -232,6 +237,20 @@ class MulticastNamespaceTest {
     }
 
     @Test
+    void aDeviceThatIsResumedWithoutOffloadsComputesItsChecksums() throws Exception {
+        lab.namespace("task");
+        attachOutliving(start(1), 3);
+        nodes.removeLast().close();
+
+        OverlayNetwork network = start(2, false);
+        attachOutliving(network, 3);
+        attach(network, "receiver", 2);
+        List<Process> receivers = List.of(listen("receiver", List.of()));
+        send("task", "10.0.0.2", 100, 0);
+        assertHeard(receivers, "10.0.0.3", 100);
+    }
+
+    @Test
     void aResumedDeviceEndsWithItsNamespace() throws Exception {
         lab.namespace("task");
         attachOutliving(start(1), 3);
@@ -267,6 +286,30 @@ class MulticastNamespaceTest {
         start(2).attach(task(4), EndpointOptions.DEFAULT.gatewayUnlessRouted().outlivingNode());
         assertThat(lab.ip("task", "-4", "route")).contains("default dev dunlin0");
         assertThat(lab.ip("task", "-6", "route")).contains("default dev dunlin0");
+    }
+
+    @Test
+    void anotherNetworkTakesTheDefaultRoutesOfADeviceThatIsNotResumed() throws Exception {
+        lab.namespace("task");
+        attachOutliving(start(1), 3);
+        nodes.removeLast().close();
+
+        start(2);
+        nodes.getLast()
+                .network(NetworkSpec.named("other")
+                        .vni(5000)
+                        .subnet("10.1.0.0/24")
+                        .subnet("fd01::/64"))
+                .attach(
+                        EndpointSpec.named("task")
+                                .address("10.1.0.2")
+                                .address("fd01::2")
+                                .device("other0")
+                                .namespace(lab.path("task").toString()),
+                        EndpointOptions.DEFAULT.gatewayUnlessRouted());
+        assertThat(lab.ip("task", "route", "get", "192.0.2.1")).contains("dev other0");
+        assertThat(lab.ip("task", "route", "get", "2001:db8::1")).contains("dev other0");
+        assertThat(lab.ip("task", "link")).contains("dunlin0");
     }
 
     @Test

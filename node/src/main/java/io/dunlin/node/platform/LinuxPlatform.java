@@ -19,6 +19,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,16 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
+    public NamespaceInfo deleteAbandonedDefaultRoutes(EndpointSpec endpoint) throws IOException {
+        return callInNamespace(endpoint.place(), () -> {
+            // The devices must still be ignored, because /proc also lists the IPv6 routes of other tables.
+            var ignored = new ArrayList<>(TunDevice.deleteAbandonedDefaultRoutes(endpoint.device()));
+            ignored.add(endpoint.device());
+            return NamespaceInfo.read(ignored);
+        });
+    }
+
+    @Override
     public String interfaceName(PacketDevice device) throws IOException {
         return device instanceof TunDevice tun ? tun.interfaceName() : device.name();
     }
@@ -216,7 +227,7 @@ final class LinuxPlatform implements Platform {
     public NamespaceInfo namespaceInfo(EndpointSpec.Place place, String ignoredDevice) throws IOException {
         return place instanceof EndpointSpec.Place.InMemory
                 ? NamespaceInfo.NONE
-                : callInNamespace(place, () -> NamespaceInfo.read(ignoredDevice));
+                : callInNamespace(place, () -> NamespaceInfo.read(List.of(ignoredDevice)));
     }
 
     @Override

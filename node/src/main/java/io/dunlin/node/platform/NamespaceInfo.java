@@ -25,17 +25,17 @@ public record NamespaceInfo(String namespace, boolean hasIpv4Route, boolean hasI
     /**
      * Reads the identity and default routes of the calling thread's network namespace.
      *
-     * @param ignoredDevice the interface whose routes do not count, or an empty string
+     * @param ignoredDevices the interfaces whose routes do not count
      */
-    static NamespaceInfo read(String ignoredDevice) throws IOException {
+    static NamespaceInfo read(List<String> ignoredDevices) throws IOException {
         String namespace = Files.readSymbolicLink(THREAD.resolve("ns/net")).toString();
         return new NamespaceInfo(
                 namespace,
                 lines("net/route").stream()
-                        .filter(line -> !line.startsWith(ignoredDevice + "\t"))
+                        .filter(line -> ignoredDevices.stream().noneMatch(name -> line.startsWith(name + "\t")))
                         .anyMatch(NamespaceInfo::isIpv4Default),
                 lines("net/ipv6_route").stream()
-                        .filter(line -> !line.endsWith(" " + ignoredDevice))
+                        .filter(line -> ignoredDevices.stream().noneMatch(name -> line.endsWith(" " + name)))
                         .anyMatch(NamespaceInfo::isIpv6Default));
     }
 

@@ -103,6 +103,14 @@ public interface Platform {
     /** Deletes the persistent devices in the node's own network namespace that are down and unused. */
     default void deleteAbandonedDevices() throws IOException {}
 
+    /**
+     * Deletes the default routes of a workload that lead to unused persistent devices other than the endpoint's, and
+     * returns the state of its namespace without those devices and the endpoint's.
+     */
+    default NamespaceInfo deleteAbandonedDefaultRoutes(EndpointSpec endpoint) throws IOException {
+        return namespaceInfo(endpoint.place(), endpoint.device());
+    }
+
     /** Returns the name of an endpoint's device in the workload's namespace. */
     default String interfaceName(PacketDevice device) throws IOException {
         return device.name();

@@ -1,9 +1,11 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -44,14 +46,37 @@ final class AbandonedTuns {
      * belongs to the workload in which this process runs.
      */
     static void deleteAll() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("/proc/thread-self/net/dev"), StandardCharsets.ISO_8859_1);
         try (var netlink = NetlinkSocket.open()) {
-            for (String line : lines.subList(HEADINGS, lines.size())) {
-                String name = line.substring(0, line.indexOf(':')).strip();
-                if (Link.aliasWithoutCarrier(netlink, name).startsWith(MARK)) {
-                    Link.deleteIfDown(netlink, name);
-                }
+            for (String name : names(netlink)) {
+                Link.deleteIfDown(netlink, name);
             }
         }
+    }
+
+    /** Deletes the default routes of all abandoned devices but one, and returns the names of all of them. */
+    static List<String> deleteDefaultRoutes(String except) throws IOException {
+        try (var netlink = NetlinkSocket.open()) {
+            List<String> names = names(netlink);
+            for (String name : names) {
+                if (!name.equals(except)) {
+                    Link link = Link.named(netlink, name);
+                    link.deleteDefaultRoute(IpAddress.parse("0.0.0.0"));
+                    link.deleteDefaultRoute(IpAddress.parse("::"));
+                }
+            }
+            return names;
+        }
+    }
+
+    private static List<String> names(NetlinkSocket netlink) throws IOException {
+        List<String> lines = Files.readAllLines(Path.of("/proc/thread-self/net/dev"), StandardCharsets.ISO_8859_1);
+        var names = new ArrayList<String>();
+        for (String line : lines.subList(HEADINGS, lines.size())) {
+            String name = line.substring(0, line.indexOf(':')).strip();
+            if (Link.aliasWithoutCarrier(netlink, name).startsWith(MARK)) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 }

@@ -43,6 +43,7 @@ final class Link {
     private static final int RTPROT_STATIC = 4;
     private static final int RT_SCOPE_UNIVERSE = 0;
     private static final int RT_SCOPE_LINK = 253;
+    private static final int RT_SCOPE_NOWHERE = 255;
     private static final int RTN_UNICAST = 1;
     private static final int RTN_LOCAL = 2;
     private static final int TCA_KIND = 1;
@@ -262,6 +263,21 @@ final class Link {
         }
         var via = gateway == null ? "" : " via " + gateway;
         socket.exchange("add route", destination + "/" + prefixLength + via + " dev " + name);
+    }
+
+    /** Deletes the main table's default route through this interface, if there is one for the address's family. */
+    void deleteDefaultRoute(IpAddress any) throws LinuxException {
+        socket.request()
+                .begin(RTM_DELROUTE, 0)
+                .route(Sockaddr.family(any), 0, RT_TABLE_MAIN, 0, RT_SCOPE_NOWHERE, 0)
+                .attribute(RTA_OIF, index);
+        try {
+            socket.exchange("delete route", any + "/0 dev " + name);
+        } catch (LinuxException e) {
+            if (e.errno() != Errno.ESRCH && e.errno() != Errno.EOPNOTSUPP) { // The latter means a kernel without IPv6.
+                throw e;
+            }
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ final class NetlinkRequest {
     static final short RTM_GETLINK = 18;
     static final short RTM_NEWADDR = 20;
     static final short RTM_NEWROUTE = 24;
+    static final short RTM_DELROUTE = 25;
     static final short RTM_GETROUTE = 26;
     static final short RTM_NEWRULE = 32;
     static final short RTM_DELRULE = 33;

@@ -209,6 +209,9 @@ public final class TunDevice implements PacketDevice {
             request.copyFrom(CValues.ofString(arena, createAs));
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
+            if (!headers) {
+                var _ = setOffload(state, descriptor, 0); // A persistent device still has its last owner's offloads.
+            }
             Offloads enabled = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
             boolean supportsBigTcp =
                     enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
@@ -459,6 +462,16 @@ public final class TunDevice implements PacketDevice {
     /** Deletes the persistent devices in the calling thread's network namespace that are down and unused. */
     public static void deleteAbandoned() throws IOException {
         AbandonedTuns.deleteAll();
+    }
+
+    /**
+     * Deletes the default routes through the unused persistent devices in the calling thread's network namespace.
+     *
+     * @param except the name of a device whose routes are kept
+     * @return the names of the unused persistent devices
+     */
+    public static List<String> deleteAbandonedDefaultRoutes(String except) throws IOException {
+        return AbandonedTuns.deleteDefaultRoutes(except);
     }
 
     private int setPersistent(boolean isOn) {
