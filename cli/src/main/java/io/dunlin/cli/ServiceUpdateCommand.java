@@ -162,7 +162,8 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(
             names = "--strategy",
             paramLabel = "round-robin|least-flows|client-hash",
-            description = "Set the load-balancing strategy (swarm only). No task is restarted, but open connections may be reset.")
+            description =
+                    "Set the load-balancing strategy (swarm only). No task is restarted, but open connections may be reset.")
     private @Nullable String strategy;
 
     @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")

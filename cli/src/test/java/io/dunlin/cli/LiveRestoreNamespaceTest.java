@@ -107,9 +107,8 @@ class LiveRestoreNamespaceTest {
         host.startDaemon();
         host.importBusybox();
         host.overlay("swarm", "init");
-        host.overlay(
-                "service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
-                        .split(" "));
+        host.overlay("service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
+                .split(" "));
         host.overlay(
                 "service create --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
                         .split(" "));

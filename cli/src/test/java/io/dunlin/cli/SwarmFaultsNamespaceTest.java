@@ -290,7 +290,13 @@ class SwarmFaultsNamespaceTest {
 
     private String metrics(Machine host) {
         return swarm.namespaces()
-                .run(host.name(), "curl", "--silent", "--unix-socket", host.socket().toString(), "http://node/metrics")
+                .run(
+                        host.name(),
+                        "curl",
+                        "--silent",
+                        "--unix-socket",
+                        host.socket().toString(),
+                        "http://node/metrics")
                 .orFail()
                 .output();
     }

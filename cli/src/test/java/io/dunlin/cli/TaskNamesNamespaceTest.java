@@ -84,7 +84,8 @@ class TaskNamesNamespaceTest {
 
     private List<TasksReply.Task> tasks(String service) throws IOException {
         String json = hosts.getFirst().overlay("service", "ps", "--json", service);
-        List<TasksReply.Task> tasks = new JsonMapper().readValue(json, TasksReply.class).tasks();
+        List<TasksReply.Task> tasks =
+                new JsonMapper().readValue(json, TasksReply.class).tasks();
         assertThat(tasks).isNotEmpty();
         return tasks;
     }
@@ -101,7 +102,8 @@ class TaskNamesNamespaceTest {
 
     /** Resolves the name of the task's endpoint. */
     private Set<String> addressOf(TasksReply.Task task) {
-        String name = task.service() + (task.slot() == 0 ? "." : "." + task.slot() + ".")
+        String name = task.service()
+                + (task.slot() == 0 ? "." : "." + task.slot() + ".")
                 + task.id().substring(0, 6);
         await(this::logTails, () -> resolve(hosts.getFirst(), name).size() == 1);
         return resolve(hosts.getFirst(), name);

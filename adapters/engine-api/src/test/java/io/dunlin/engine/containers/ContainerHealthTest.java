@@ -52,7 +52,11 @@ class ContainerHealthTest {
                 .add("GET", "/containers/json", request -> {
                     ArrayNode all = Json.array();
                     if (request.anyFilters().matches("health", "none")) {
-                        all.addObject().put("Id", TASK).put("State", state).put("Status", "Up").putObject("Health");
+                        all.addObject()
+                                .put("Id", TASK)
+                                .put("State", state)
+                                .put("Status", "Up")
+                                .putObject("Health");
                     }
                     if (request.anyFilters().matches("health", "healthy")) {
                         all.addObject().put("Id", "own").put("State", "running").put("Status", "Up (healthy)");

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  */
 public record EncodedTaskSpec(List<String> secrets, List<Network> networks, int level, String forNodes) {
     private static final String SECRETS_PREFIX = "secrets ";
-    private static final int LEVEL_PREFIX_LENGTH = levelPrefix(ClusterState.EXTENDED_LEVEL).length();
+    private static final int LEVEL_PREFIX_LENGTH =
+            levelPrefix(ClusterState.EXTENDED_LEVEL).length();
 
     /**
      * A network that a task is attached to.

@@ -137,7 +137,8 @@ class VersionedUpdatesTest {
                 NodeView view = Views.of(state, follower.id);
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
-                assertThat(received.allocations()).isEqualTo(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
+                assertThat(received.allocations())
+                        .isEqualTo(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
             }
         }
     }

@@ -67,8 +67,9 @@ class OwnershipTest {
 
     private long owned() {
         long ofNetworks = networks()
-                .mapToLong(network ->
-                        1L + network.subnets().size() + state.attached(network.id()).size())
+                .mapToLong(network -> 1L
+                        + network.subnets().size()
+                        + state.attached(network.id()).size())
                 .sum();
         return ofNetworks
                 + state.services().stream()

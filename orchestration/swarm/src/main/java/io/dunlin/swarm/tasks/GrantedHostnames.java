@@ -45,7 +45,8 @@ public final class GrantedHostnames implements TaskHostnames {
     }
 
     private static boolean isIngress(ClusterState state, String network) {
-        return state.networks().stream().anyMatch(each -> each.isIngress() && each.id().equals(network));
+        return state.networks().stream()
+                .anyMatch(each -> each.isIngress() && each.id().equals(network));
     }
 
     private static Templates templates(ServiceEntry service, TaskEntry task) {
