@@ -153,7 +153,7 @@ class SwarmFaultsNamespaceTest {
                         .toList());
         for (int host = 1; host <= 3; host++) {
             Machine machine = swarm.host(host);
-            awaitNone("networks on " + machine.name(), () -> linesWith(job, machine.command("stats", "--json")));
+            awaitNone("networks on " + machine.name(), () -> linesWith(job, statsWithoutErrors(machine)));
             awaitNone("metrics on " + machine.name(), () -> linesWith(job, metrics(machine)));
         }
         seenTasks.clear();
@@ -299,6 +299,11 @@ class SwarmFaultsNamespaceTest {
                         "http://node/metrics")
                 .orFail()
                 .output();
+    }
+
+    /** The errors are a bounded history, which may name a former task. */
+    private static String statsWithoutErrors(Machine machine) {
+        return machine.command("stats", "--json").replaceAll("(?m)^.*Exception.*$", "");
     }
 
     private static List<String> linesWith(String word, String text) {

@@ -18,8 +18,8 @@ public final class ErrorLog {
     private static final PrintableLog LOG = PrintableLog.of(ErrorLog.class);
 
     /**
-     * The maximum number of distinct failures to track. This limit is normally reached only if an error message
-     * contains a variable value, which makes each occurrence look like a new failure.
+     * The maximum number of distinct failures to track. Messages that name an endpoint reach this limit over time, so
+     * failures that have stopped recurring make room for new ones.
      */
     private static final int MAX_DISTINCT = 64;
 
@@ -59,7 +59,8 @@ public final class ErrorLog {
         long now = nanoClock.getAsLong();
         boolean first;
         synchronized (failures) {
-            String key = failures.containsKey(line) || failures.size() < MAX_DISTINCT ? line : OVERFLOW_KEY;
+            boolean hasRoom = failures.containsKey(line) || failures.size() < MAX_DISTINCT || forgetOne(now);
+            String key = hasRoom ? line : OVERFLOW_KEY;
             Failure before = failures.get(key);
             first = before == null;
             failures.put(key, new Failure(subject, describe(error), before == null ? 1 : before.count() + 1, now));
@@ -76,6 +77,18 @@ public final class ErrorLog {
         } else if (first) {
             LOG.warn("node {}: {}", node, subject, error);
         }
+    }
+
+    /** Moves the count of one past failure to {@value #OVERFLOW_KEY}, and returns false if all are recent. */
+    private boolean forgetOne(long now) {
+        for (Map.Entry<String, Failure> each : failures.entrySet()) {
+            if (now - each.getValue().nanos() >= ACTIVE_WINDOW.toNanos()) {
+                unrecordedCount.addAndGet(each.getValue().count());
+                failures.remove(each.getKey());
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String describe(Throwable error) {

@@ -38,6 +38,22 @@ class ErrorLogTest {
         assertThat(errors.snapshot()).containsExactlyEntriesOf(Map.of("disk: java.io.IOException: full", 2L));
     }
 
+    @Test
+    void pastFailuresMakeRoomForNewOnes() {
+        for (int i = 0; i < 100; i++) {
+            errors.record("endpoint " + i, new IOException("deleted"));
+        }
+        assertThat(errors.snapshot()).hasSize(65).containsEntry("further errors", 36L);
+
+        now += Duration.ofMinutes(1).toNanos();
+        errors.record("disk", new IOException("full"));
+
+        assertThat(errors.snapshot())
+                .hasSize(65)
+                .containsEntry("disk: java.io.IOException: full", 1L)
+                .containsEntry("further errors", 37L);
+    }
+
     /** Recording an OutOfMemoryError may itself run out of memory while building the message. */
     @Test
     void countsErrorsThatCannotBeFormattedForLackOfMemory() {
