@@ -17,6 +17,7 @@ import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.JsonFields;
 import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.engine.proxy.TaskContainerNames;
 import io.dunlin.swarm.SwarmNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -165,7 +166,8 @@ public final class AttachmentRoutes {
         if (catalog.standIns().isEmpty() && health.isEmpty()) {
             return Response.PASS;
         }
-        JsonNode containers = health.list(engine, request, withStandIns(request.anyFilters(), catalog));
+        Filters filters = TaskContainerNames.resolve(request.anyFilters(), request, engine);
+        JsonNode containers = health.list(engine, request, withStandIns(filters, catalog));
         containers.forEach(new StandInNames(catalog)::replaceIn);
         return Response.json(200, containers);
     }

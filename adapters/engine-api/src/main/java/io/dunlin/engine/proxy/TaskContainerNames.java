@@ -7,6 +7,7 @@ import io.dunlin.engine.http.RequestTarget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +19,8 @@ public final class TaskContainerNames {
     /** A global service's task has a node ID instead of a slot. */
     private static final Pattern NAME = Pattern.compile("(.+)\\.(?:[0-9]+|[a-z0-9]{25})\\.([a-z0-9]{25})");
 
+    private static final String NAME_FILTER = "name";
+
     private TaskContainerNames() {}
 
     /** Returns the request with the container's ID in place of such a name, or unchanged if there is none. */
@@ -27,9 +30,29 @@ public final class TaskContainerNames {
         if (segments.size() < 2 || !segments.getFirst().equals("containers")) {
             return request;
         }
-        Matcher name = NAME.matcher(segments.get(1));
-        if (!name.matches() || engine.socket().isEmpty()) {
+        Optional<JsonNode> container = find(segments.get(1), request, engine);
+        if (container.isEmpty()) {
             return request;
+        }
+        segments.set(1, container.get().path("Id").asText());
+        return request.withTarget(
+                new RequestTarget(target.version(), List.copyOf(segments), target.rawQuery(), target.query()));
+    }
+
+    /** Returns the filters with the real name in addition to each such name. */
+    public static Filters resolve(Filters filters, Request request, HostEngine engine) throws IOException {
+        var names = new ArrayList<>(filters.values(NAME_FILTER));
+        for (String name : filters.values(NAME_FILTER)) {
+            find(name, request, engine)
+                    .ifPresent(container -> names.add(container.at("/Names/0").asText() + "$"));
+        }
+        return filters.with(NAME_FILTER, names);
+    }
+
+    private static Optional<JsonNode> find(String text, Request request, HostEngine engine) throws IOException {
+        Matcher name = NAME.matcher(text);
+        if (!name.matches() || engine.socket().isEmpty()) {
+            return Optional.empty();
         }
         List<String> labels =
                 List.of("com.docker.swarm.service.name=" + name.group(1), "com.docker.swarm.task.id=" + name.group(2));
@@ -37,11 +60,6 @@ public final class TaskContainerNames {
         JsonNode found = engine.get(request.version(), "/containers/json?all=1&filters=" + filters)
                 .orThrow()
                 .json();
-        if (found.size() != 1) {
-            return request;
-        }
-        segments.set(1, found.path(0).path("Id").asText());
-        return request.withTarget(
-                new RequestTarget(target.version(), List.copyOf(segments), target.rawQuery(), target.query()));
+        return found.size() == 1 ? Optional.of(found.path(0)) : Optional.empty();
     }
 }
