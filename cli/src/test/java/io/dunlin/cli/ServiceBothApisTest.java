@@ -91,6 +91,14 @@ class ServiceBothApisTest {
     }
 
     @Test
+    void aRollbackOfOnlyALabelSuggestsTheFullOne() throws IOException {
+        createWithDocker("{}");
+        update("", spec -> spec.putObject("Labels").put("a", "b"));
+
+        assertThat(node.run("service rollback web").err()).contains("use --full");
+    }
+
+    @Test
     void eitherApiUndoesTheWholeOfAnUpdateByTheCommandLine() throws IOException {
         node.ok("service create --name web --update-monitor 1s v1");
         JsonNode before = spec();

@@ -28,7 +28,8 @@ public final class SwarmUnavailableException extends IOException {
 
     /** The node is part of a swarm, but is not running. */
     public static SwarmUnavailableException restarting() {
-        return new SwarmUnavailableException("the node is starting or restarting: try again in a moment");
+        return new SwarmUnavailableException("the node is starting or restarting: try again in a moment."
+                + " If this lasts, \"overlay-node status\" says what it is waiting for");
     }
 
     /** The request would create or join a swarm, and the node is already in one. */
