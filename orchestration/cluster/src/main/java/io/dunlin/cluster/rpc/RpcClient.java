@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,7 +102,7 @@ public final class RpcClient implements Closeable {
     public void closeExpired() {
         long now = nanoClock.getAsLong();
         for (Deque<Idle> pool : idle.values()) {
-            for (Idle each : pool) {
+            for (Idle each : List.copyOf(pool)) {
                 if (now - each.since >= MAX_IDLE.toNanos() && pool.remove(each)) {
                     try {
                         close(each.link);
