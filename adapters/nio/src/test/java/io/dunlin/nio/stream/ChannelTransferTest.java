@@ -2,6 +2,7 @@ package io.dunlin.nio.stream;
 
 import static io.dunlin.nio.stream.TwoWorkloads.WEB;
 import static java.nio.channels.SelectionKey.OP_READ;
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -138,12 +139,12 @@ class ChannelTransferTest {
 
         for (Background<?> blocked : List.of(accepting, reading)) {
             // Closing needs the stack's lock.
-            boolean hasReturned = workloads.webEndpoint.socketHost().withTcp(_ -> {
+            workloads.webEndpoint.socketHost().withTcp(_ -> {
                 var interrupting = Background.start(Executors.callable(blocked.thread()::interrupt));
-                return interrupting.blocked().result().isDone();
+                await(() -> "the interrupt has not returned", interrupting.result()::isDone);
+                return true;
             });
 
-            assertThat(hasReturned).isTrue();
             assertThatThrownBy(blocked.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
         }
     }
