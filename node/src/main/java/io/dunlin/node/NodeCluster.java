@@ -22,8 +22,10 @@ import io.dunlin.node.peers.LostPeers;
 import io.dunlin.node.peers.NameProbe;
 import io.dunlin.node.peers.OpenGossip;
 import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.queries.PeerQueries;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.NodeRecordSigner;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -52,6 +54,8 @@ final class NodeCluster {
     private final PortPolicy ports;
     private final Agent<List<ClusterMember.Update>> lostPeersThread;
     private final LostPeers lostPeers;
+    private final PeerAuthenticator authenticator;
+    private final PeerQueries queries;
     private final List<PeerListener> peerListeners = new CopyOnWriteArrayList<>();
 
     /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
@@ -92,6 +96,16 @@ final class NodeCluster {
                 new NodeLostPeersAdapter(context, networks, traversal),
                 context.nanoClock(),
                 lostPeersThread::schedule);
+        this.authenticator = managers == null ? PeerAuthenticator.NONE : managers.authenticator();
+        this.queries = new PeerQueries(
+                context.name(),
+                this::sendReliably,
+                authenticator,
+                entropy,
+                task -> BlockingThreads.builder()
+                        .name("dunlin-query-" + context.name())
+                        .start(task),
+                context.errors());
     }
 
     /**
@@ -121,7 +135,7 @@ final class NodeCluster {
                 (complete, listener) -> startGossip(complete, listener, routing),
                 withListenAddress,
                 self,
-                new NodeRecordSigner(managers == null ? PeerAuthenticator.NONE : managers.authenticator()),
+                new NodeRecordSigner(authenticator),
                 withAllocationCheck(onUpdates.andThen(this::reportNodeChanges)).andThen(lostPeers::learn),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
@@ -276,7 +290,19 @@ final class NodeCluster {
         return traversal;
     }
 
+    PeerQueries queries() {
+        return queries;
+    }
+
+    private void sendReliably(String node, Bytes message) {
+        ClusterMember member = context.member();
+        if (member != null) {
+            member.sendReliably(node, message);
+        }
+    }
+
     private void onMessage(Bytes message) {
+        queries.onMessage(message);
         ClusterKeys currentKeys = keys;
         if (currentKeys != null) {
             currentKeys.onMessage(message);

@@ -35,7 +35,7 @@ public final class RecordReader {
     }
 
     /** Reads a fixed number of bytes. */
-    Bytes raw(int length) {
+    public Bytes raw(int length) {
         if (bytes.length - offset < length) {
             markMalformed();
             return Bytes.wrap(new byte[0]);

@@ -22,7 +22,7 @@ public final class RecordWriter {
         return this;
     }
 
-    RecordWriter raw(Bytes bytes) {
+    public RecordWriter raw(Bytes bytes) {
         out.writeBytes(bytes.array());
         return this;
     }

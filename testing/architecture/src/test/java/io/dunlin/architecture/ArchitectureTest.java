@@ -59,6 +59,7 @@ class ArchitectureTest {
             Map.entry("peers", Set.of("platform", "records")),
             Map.entry("platform", Set.of()),
             Map.entry("policy", Set.of("identity")),
+            Map.entry("queries", Set.of("records")),
             Map.entry("probes", Set.of("path", "peers", "records")),
             Map.entry("reconcile", Set.of("upkeep")),
             Map.entry("records", Set.of()),

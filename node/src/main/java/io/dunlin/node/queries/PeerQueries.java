@@ -1,0 +1,182 @@
+package io.dunlin.node.queries;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.queries.QueryMessage.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Sends queries to other nodes, and answers theirs. The messages travel over gossip's streams, so they reach nodes
+ * behind NAT, and nodes whose data path is blocked. Nodes of version 0.3.0 ignore them.
+ *
+ * <p>In a swarm, a query is signed, so a handler can decide by the sender's name. Outside a swarm, any member can claim
+ * any name, and all members are equally trusted. Thread-safe.
+ */
+public final class PeerQueries {
+    public static final int MAX_QUERY_BYTES = 4096;
+    public static final int MAX_ANSWER_BYTES = 256 << 10;
+
+    /** The number of queries that the node answers at a time. Further ones are refused. */
+    static final int MAX_RUNNING = 8;
+
+    /** The subject of a query. The position of a constant is its code on the wire. */
+    public enum Topic {
+        FLOWS,
+        EXPLAIN
+    }
+
+    /** Answers the queries of one topic. It may block briefly. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Returns an answer of at most {@link #MAX_ANSWER_BYTES}.
+         *
+         * @param query untrusted bytes
+         * @throws IOException to refuse the query. The sender sees the message
+         */
+        Bytes answer(String from, Bytes query) throws IOException;
+    }
+
+    private record Pending(String node, CompletableFuture<Bytes> answer) {}
+
+    private final String self;
+    private final BiConsumer<String, Bytes> sender;
+    private final PeerAuthenticator authenticator;
+    private final RandomGenerator ids;
+    private final Executor threads;
+    private final ErrorLog errors;
+    private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
+    private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+    private final Semaphore slots = new Semaphore(MAX_RUNNING);
+
+    /**
+     * Creates an instance without handlers.
+     *
+     * @param sender sends a message to the named node, without blocking
+     * @param ids an unpredictable, thread-safe random source
+     * @param threads runs the handlers
+     */
+    public PeerQueries(
+            String self,
+            BiConsumer<String, Bytes> sender,
+            PeerAuthenticator authenticator,
+            RandomGenerator ids,
+            Executor threads,
+            ErrorLog errors) {
+        this.self = self;
+        this.sender = sender;
+        this.authenticator = authenticator;
+        this.ids = ids;
+        this.threads = threads;
+        this.errors = errors;
+    }
+
+    public void handle(Topic topic, Handler handler) {
+        handlers.put(topic.ordinal(), handler);
+    }
+
+    /**
+     * Sends a query of at most {@link #MAX_QUERY_BYTES} to a node, which may be this one.
+     *
+     * @return the answer, which is untrusted. The future fails with an {@link IOException} if the node refuses, and with
+     *     a {@link java.util.concurrent.TimeoutException} if it does not respond. It may complete on the gossip thread
+     */
+    public CompletableFuture<Bytes> ask(String node, Topic topic, Bytes content, Duration timeout) {
+        long id = ids.nextLong(1L << Byte.SIZE * QueryMessage.ID_BYTES);
+        var answer = new CompletableFuture<Bytes>();
+        pending.put(id, new Pending(node, answer));
+        var _ = answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> pending.remove(id));
+        var query = new QueryMessage(Kind.QUERY, topic.ordinal(), id, self, node, content, Bytes.EMPTY);
+        send(node.equals(self) ? query : query.withProof(authenticator.sign(query.digest())));
+        return answer;
+    }
+
+    /** Takes a gossip user message, and ignores it if it belongs to another protocol. Does not block. */
+    public void onMessage(Bytes bytes) {
+        QueryMessage.decode(bytes)
+                .filter(message -> message.to().equals(self) && !message.from().equals(self))
+                .ifPresent(this::receive);
+    }
+
+    private void send(QueryMessage message) {
+        if (message.to().equals(self)) {
+            receive(message);
+        } else {
+            sender.accept(message.to(), message.encode());
+        }
+    }
+
+    private void receive(QueryMessage message) {
+        if (message.kind() != Kind.QUERY) {
+            complete(message);
+        } else if (slots.tryAcquire()) {
+            threads.execute(() -> {
+                try {
+                    send(respondTo(message));
+                } finally {
+                    slots.release();
+                }
+            });
+        } else {
+            send(refusal(message, "it is answering too many queries"));
+        }
+    }
+
+    private void complete(QueryMessage response) {
+        Pending query = pending.get(response.id());
+        if (query == null || !query.node().equals(response.from())) {
+            return; // The response is late, or a duplicate.
+        }
+        if (response.kind() == Kind.ANSWER) {
+            query.answer().complete(response.content());
+        } else {
+            String reason = PrintableText.of(response.content().text());
+            query.answer().completeExceptionally(new IOException("node " + query.node() + " refused: " + reason));
+        }
+    }
+
+    private QueryMessage respondTo(QueryMessage query) {
+        Handler handler = handlers.get(query.topic());
+        if (!isAuthentic(query)) {
+            return refusal(query, "the query has no valid signature");
+        }
+        if (handler == null) {
+            return refusal(query, "its version does not support this query");
+        }
+        try {
+            return query.response(Kind.ANSWER, handler.answer(query.from(), query.content()));
+        } catch (IOException e) {
+            return refusal(query, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            errors.record("queries", e);
+            return refusal(query, "it failed to answer; see its log");
+        }
+    }
+
+    /** Every version that sends queries also signs them, so a node with a roster accepts none without a signature. */
+    private boolean isAuthentic(QueryMessage query) {
+        PeerIdentity peer = authenticator.identity(query.from());
+        if (peer.equals(PeerIdentity.ANONYMOUS) || query.from().equals(self)) {
+            return true;
+        }
+        String signer = peer.signer();
+        return signer != null
+                && authenticator.verify(signer, query.digest(), query.proof().array());
+    }
+
+    private static QueryMessage refusal(QueryMessage query, String reason) {
+        return query.response(Kind.REFUSAL, Bytes.utf8(reason));
+    }
+}
