@@ -219,6 +219,28 @@ class PacketCaptureTest {
         }
     }
 
+    @Test
+    void tcpdumpReadsACaptureOfTwoEndpoints(@TempDir Path directory) throws Exception {
+        assumeTrue(Program.isInstalled("tcpdump"), "tcpdump is not installed");
+        Endpoint web =
+                onWest.attach(EndpointSpec.named("web").address("10.0.0.2").sockets());
+        Endpoint cache = onWest.attach(EndpointSpec.named("cache").address("10.0.0.9").sockets());
+        Path file = directory.resolve("both.pcapng");
+        try (PacketCapture capture = onWest.capture(CaptureOptions.DEFAULT.maxPackets(4));
+                var listener = cache.serverSocketFactory().createServerSocket(7000)) {
+            web.socketFactory()
+                    .createSocket(IpAddress.parse("10.0.0.9").toInetAddress(), listener.getLocalPort())
+                    .close();
+            Files.copy(capture, file);
+        }
+
+        // The shell opens the file, because a confined tcpdump may read only files with certain names.
+        var command = List.of("sh", "-c", "tcpdump -n -r - <\"$0\"", file.toString());
+        assertThat(Program.run(Duration.ofSeconds(60), command).orFail().output().lines())
+                .filteredOn(line -> line.contains("10.0.0.9.7000"))
+                .hasSize(4);
+    }
+
     private static void transfer(Socket from, Socket to, byte[] data) throws Exception {
         var received = new FutureTask<>(() -> to.getInputStream().readNBytes(data.length));
         Thread.ofVirtual().start(received);

@@ -23,8 +23,11 @@ final class PcapngWriter {
     private static final int BYTE_ORDER_MAGIC = 0x1a2b_3c4d;
     private static final long UNKNOWN_SECTION_LENGTH = -1;
 
-    /** The link type of packets that start with an IPv4 or IPv6 header. */
-    private static final short LINKTYPE_RAW = 101;
+    /**
+     * The link type of packets that start with an IPv4 or IPv6 header. The registered number is 101, but libpcap converts
+     * it to this one for the first interface only, and then rejects the second because its type differs (sf-pcapng.c).
+     */
+    private static final short DLT_RAW = 12;
 
     private static final int END_OF_OPTIONS = 0;
     private static final int OPT_COMMENT = 1;
@@ -59,7 +62,7 @@ final class PcapngWriter {
     void interfaceDescription(String name, int snapLength) {
         byte[] text = name.getBytes(UTF_8);
         begin(INTERFACE_DESCRIPTION, text.length);
-        buffer.putShort(LINKTYPE_RAW).putShort((short) 0).putInt(snapLength);
+        buffer.putShort(DLT_RAW).putShort((short) 0).putInt(snapLength);
         option(IF_NAME, text);
         option(IF_TSRESOL, new byte[] {NANOSECONDS});
         end();
