@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param isRemoved tests whether a node has been removed from the swarm. This is needed because gossip keeps listing a
  *     removed node as failed for an hour
  * @param outdated returns the members whose version cannot reach this node on its free port
+ * @param directPaths returns the results of probing the peers that this node should reach directly
  * @param wallClock the current time in milliseconds since the epoch
  */
 record NodeProblems(
@@ -27,6 +29,7 @@ record NodeProblems(
         BufferBudget buffers,
         Predicate<String> isRemoved,
         Supplier<List<String>> outdated,
+        Supplier<Map<String, PeerPath>> directPaths,
         LongSupplier wallClock)
         implements Supplier<List<Problem>> {
     /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
@@ -74,7 +77,16 @@ record NodeProblems(
             return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
         }
         if (peer.path().state() != PeerPath.State.BLOCKED) {
-            return Optional.empty();
+            PeerPath direct = directPaths.get().get(peer.name());
+            if (direct == null || direct.state() != PeerPath.State.BLOCKED) {
+                return Optional.empty();
+            }
+            int port = node.peers().freePort(peer.name()).orElse(node.config().port());
+            return Optional.of(new Problem(
+                    Problem.NODE,
+                    subject,
+                    "the direct path to UDP port " + port + " is blocked, so workload traffic takes a slower one:"
+                            + " check the firewalls on and between the two hosts"));
         }
         boolean isPeerOutboundOnly = node.peers().isOutboundOnly(peer.name());
         String detail = isPeerOutboundOnly || isOutboundOnly

@@ -191,6 +191,7 @@ public final class OverlayNode implements AutoCloseable {
                     context.bufferBudget(),
                     managers == null ? _ -> false : managers::isRemoved,
                     this::outdatedMembers,
+                    context.prober()::paths,
                     System::currentTimeMillis));
             report.include(cluster.traversal()::problems);
             report.include(context.multicast()::problems);

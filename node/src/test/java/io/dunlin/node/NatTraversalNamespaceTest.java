@@ -225,9 +225,19 @@ class NatTraversalNamespaceTest {
         exchange(lab.connect("c", "six", ENCRYPTED));
         assertThat(lab.path("b", "six").relay()).isEqualTo("a");
 
+        Await.await(lab::describe, () -> problemsOf("b").contains("node c: the direct path"));
+        assertThat(problemsOf("b")).doesNotContain("node six");
+
         lab.nft("b", "flush ruleset");
         awaitPath(walled, "b", "c", path -> path.kind() == Kind.DIRECT);
         awaitPath(walled, "c", "b", path -> path.kind() == Kind.DIRECT);
+    }
+
+    private String problemsOf(String node) {
+        return lab.node(node).health().problems().stream()
+                .map(problem -> problem.subject() + ": " + problem.detail())
+                .toList()
+                .toString();
     }
 
     @Test
@@ -254,6 +264,8 @@ class NatTraversalNamespaceTest {
 
         Await.await(lab::describe, () -> lab.path("a", "b").kind() == Kind.LINK);
         exchange(lab.connect("a", "b", PLAIN));
+        Await.await(lab::describe, () -> problemsOf("a").contains("node b: the direct path to UDP port 4789 is blocked"));
+        lab.nft("b", "flush ruleset");
         Await.await(lab::describe, () -> b.health().problems().isEmpty());
     }
 
