@@ -88,6 +88,7 @@ final class ConfigCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = "List configs.",
             footer = {"  overlay-node config ls", "  overlay-node config ls --quiet"})
     static final class Ls extends ListCommand {
@@ -148,6 +149,7 @@ final class ConfigCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {"Remove one or more configs.", "A config that a service uses cannot be removed."},
             footer = {"  overlay-node config rm site"})
     static final class Rm extends PerConfigCommand {

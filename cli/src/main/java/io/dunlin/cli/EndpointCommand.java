@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
 final class EndpointCommand extends CommandGroup {
     @Command(
             name = "ls",
+            aliases = "list",
             description = {
                 "List endpoints.",
                 "Shows the node's attached endpoints, and its pending endpoints with the reason for each."

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 final class IpamCommand extends CommandGroup {
     @Command(
             name = "ls",
+            aliases = "list",
             description = {
                 "List address pools and their usage.",
                 "Shows the size of each pool and network, and how much of it is allocated or quarantined. A network's addresses are"

@@ -30,6 +30,7 @@ import picocli.CommandLine.Command;
 final class KeysCommand extends CommandGroup {
     @Command(
             name = "ls",
+            aliases = "list",
             description = {
                 "Show the key rotation status.",
                 "Shows the key epoch, when the next rotation is due, and which nodes a rotation is waiting for."

@@ -50,6 +50,7 @@ final class NetworkCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = "List networks.",
             footer = {"  overlay-node network ls", "  overlay-node network ls --json | jq .networks[].subnets"})
     static final class Ls extends ListCommand {
@@ -264,6 +265,7 @@ final class NetworkCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {
                 "Remove a network.",
                 "Without a swarm, removes the network from this node only; detach its local endpoints first. A network declared in the configuration"

@@ -40,6 +40,7 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = "List the nodes in the swarm.",
             footer = {
                 "  overlay-node node ls",
@@ -214,6 +215,7 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {
                 "Remove one or more nodes from the swarm.",
                 "Their certificates are rejected, the gossip and data path keys are rotated, and their addresses are released.",

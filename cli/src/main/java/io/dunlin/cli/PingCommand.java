@@ -5,7 +5,7 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.api.spec.Quantities;
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
@@ -145,7 +145,7 @@ final class PingCommand implements Callable<Integer> {
     private Duration interval() {
         Duration pause;
         try {
-            pause = Quantities.duration(interval);
+            pause = NodeFile.duration(interval);
         } catch (IllegalArgumentException e) {
             throw new BadInput("--interval: " + e.getMessage(), e);
         }

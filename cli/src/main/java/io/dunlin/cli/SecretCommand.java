@@ -103,6 +103,7 @@ final class SecretCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = "List secrets.",
             footer = {"  overlay-node secret ls", "  overlay-node secret ls --quiet"})
     static final class Ls extends ListCommand {
@@ -150,6 +151,7 @@ final class SecretCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {"Remove one or more secrets.", "A secret that a service uses cannot be removed."},
             footer = {"  overlay-node secret rm db-password"})
     static final class Rm extends PerSecretCommand {

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.service.TaskFlags;
-import io.dunlin.daemon.api.spec.Quantities;
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -81,8 +81,8 @@ final class ServiceBalancingOptions {
         if (timing == null) {
             return spec;
         }
-        Duration interval = value(timing, TaskOption.HEALTH_INTERVAL, Quantities::duration);
-        Duration timeout = value(timing, TaskOption.HEALTH_TIMEOUT, Quantities::duration);
+        Duration interval = value(timing, TaskOption.HEALTH_INTERVAL, NodeFile::duration);
+        Duration timeout = value(timing, TaskOption.HEALTH_TIMEOUT, NodeFile::duration);
         Integer retries = value(timing, TaskOption.HEALTH_RETRIES, TaskOption.HEALTH_RETRIES::parse);
         return new HealthCheckOptions(health, interval, timeout, retries).of(spec);
     }

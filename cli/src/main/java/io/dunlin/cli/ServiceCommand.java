@@ -67,6 +67,7 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = {
                 "List services in all networks.",
                 "Prints a table on a terminal, and otherwise one line per service."
@@ -113,6 +114,7 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {
                 "Remove one or more services.",
                 "Without a swarm, this node stops announcing the service. When no node announces it, its virtual IP is released and its connections"

@@ -95,7 +95,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
     @Option(
             names = "--allow-from",
             paramLabel = "RULE",
-            split = ",",
+            split = "\\s*,\\s*",
             hideParamSyntax = true,
             description = {
                 "Accept only the listed callers. Repeatable, or separated by commas. Default: everyone.",

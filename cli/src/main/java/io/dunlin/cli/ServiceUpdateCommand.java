@@ -127,7 +127,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(
             names = "--allow-from",
             paramLabel = "RULE",
-            split = ",",
+            split = "\\s*,\\s*",
             hideParamSyntax = true,
             description =
                     "Replace all access rules, in the format of \"service create --allow-from\". No task is restarted. Repeatable.")
@@ -136,7 +136,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(
             names = "--allow-from-add",
             paramLabel = "RULE",
-            split = ",",
+            split = "\\s*,\\s*",
             hideParamSyntax = true,
             description = "Add an access rule. Repeatable.")
     private List<String> allowedAdded = new ArrayList<>();
@@ -144,7 +144,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(
             names = "--allow-from-rm",
             paramLabel = "RULE",
-            split = ",",
+            split = "\\s*,\\s*",
             hideParamSyntax = true,
             description =
                     "Remove an access rule, and close the connections that only it allowed. A service without rules accepts everything. Repeatable.")

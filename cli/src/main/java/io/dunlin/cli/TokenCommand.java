@@ -118,6 +118,7 @@ final class TokenCommand extends CommandGroup {
 
     @Command(
             name = "ls",
+            aliases = "list",
             description = "List scoped tokens.",
             footer = {"  overlay-node token ls", "  overlay-node token ls --quiet"})
     static final class Ls extends ListCommand {
@@ -170,6 +171,7 @@ final class TokenCommand extends CommandGroup {
 
     @Command(
             name = "rm",
+            aliases = "remove",
             description = {
                 "Revoke one or more tokens.",
                 "The nodes that have joined with them are removed, and the keys that they know are rotated."

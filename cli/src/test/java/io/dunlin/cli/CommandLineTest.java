@@ -236,6 +236,7 @@ class CommandLineTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             create w@b | invalid service name "w@b": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots
+            create web --allow-from api:80,\tapi:0 | invalid rule "api:0": port 0 is out of range: expected 1 to 65535
             create web --port 0 | invalid port 0:0: expected 1 to 65535
             create web --port http | 'invalid port "http": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp'
             create web --mode nat | unknown mode "nat": expected vip or dnsrr
@@ -247,14 +248,14 @@ class CommandLineTest {
             create web --health-interval 1s | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
             create web --health-timeout 1s | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
             create web --health-retries 0 | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
-            create web --health tcp:80 --health-interval soon | --health-interval: "soon" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m
+            create web --health tcp:80 --health-interval soon | --health-interval: "soon" is not a duration: expected a value such as 500ms, 10s or 1m30s
             create web --health tcp:80 --health-interval 0s | invalid health check interval PT0S: expected PT0.1S to PT1H
             create web --health tcp:80 --health-interval 0.0001s | invalid health check interval PT0.0001S: expected PT0.1S to PT1H
             create web --health tcp:80 --health-interval 99999999999999h | invalid health check interval PT99999999999999H: expected PT0.1S to PT1H
             create web --health tcp:80 --health-timeout 0s | invalid health check timeout PT0S: expected PT0.01S to PT1M
             create web --health tcp:80 --health-timeout 99999999999999h | invalid health check timeout PT99999999999999H: expected PT0.01S to PT1M
             create web --health tcp:80 --health-retries 0 | invalid health check retries 0: expected 1 to 100
-            drain web web.1 --within soon | --within: "soon" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m
+            drain web web.1 --within soon | --within: "soon" is not a duration: expected a value such as 500ms, 10s or 1m30s
             drain web web.1 --within 25h | invalid --within 25h: expected 0s to 24h
             drain web web.1 --within -1s | invalid --within -1s: expected 0s to 24h
             drain web web.1 --within 99999999999999h | invalid --within 99999999999999h: expected 0s to 24h

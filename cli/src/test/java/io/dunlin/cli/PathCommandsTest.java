@@ -152,7 +152,7 @@ class PathCommandsTest {
             ping host2 -c -1         | invalid --count -1
             ping host2 --interval 0s | invalid --interval 0s
             ping host2 --timeout 2m  | invalid timeout 2m
-            netcheck --timeout soon  | is not a valid duration
+            netcheck --timeout soon  | is not a duration
             """)
     void invalidInputExitsWithTwo(String line, String message) {
         MemoryCommands.Result result = run(1, line);

@@ -47,7 +47,7 @@ public record Service(
          * @throws IllegalArgumentException if the string is neither
          */
         public static Mode parse(String text) {
-            return switch (text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
                 case "vip" -> VIP;
                 case "dnsrr" -> DNS_ROUND_ROBIN;
                 default -> throw new IllegalArgumentException("unknown mode \"" + text + "\": expected vip or dnsrr");

@@ -1,6 +1,7 @@
 package io.dunlin.lb;
 
 import io.dunlin.vxlan.wire.IpProtocol;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,7 +42,7 @@ public record ServicePort(int protocol, int port, int target) {
      * @throws IllegalArgumentException if the string is malformed or a port is out of range
      */
     public static ServicePort parse(String text) {
-        Matcher matcher = TEXT.matcher(text);
+        Matcher matcher = TEXT.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "invalid port \"" + text + "\": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp");

@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import java.util.Locale;
+
 /** The load balancing strategy that selects a healthy backend for a new flow. All strategies honor weights. */
 public enum Strategy {
     /**
@@ -21,7 +23,7 @@ public enum Strategy {
      * @throws IllegalArgumentException if the string is none of these
      */
     public static Strategy parse(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "round-robin" -> ROUND_ROBIN;
             case "least-flows" -> LEAST_FLOWS;
             case "client-hash" -> CLIENT_HASH;

@@ -34,9 +34,9 @@ class StrategyTest {
         assertThatThrownBy(() -> Strategy.parse("ROUND_ROBIN"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("unknown strategy \"ROUND_ROBIN\": expected round-robin, least-flows or client-hash");
-        assertThatThrownBy(() -> Service.Mode.parse("VIP"))
+        assertThatThrownBy(() -> Service.Mode.parse("VIPs"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("unknown mode \"VIP\": expected vip or dnsrr");
+                .hasMessage("unknown mode \"VIPs\": expected vip or dnsrr");
     }
 
     @Test

@@ -69,7 +69,7 @@ final class AccessRuleSyntax {
         if (equals < 0) {
             return bareSource(text);
         }
-        String type = text.substring(0, equals);
+        String type = text.substring(0, equals).toLowerCase(Locale.ROOT);
         String value = text.substring(equals + 1);
         return switch (type) {
             case "service" -> named(Kind.SERVICE, type, value);

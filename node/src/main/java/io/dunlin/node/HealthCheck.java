@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -95,7 +96,7 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
      * @throws IllegalArgumentException if the string is not a valid health check
      */
     public static HealthCheck parse(String text) {
-        Matcher matcher = SYNTAX.matcher(text);
+        Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new IllegalArgumentException("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
         }

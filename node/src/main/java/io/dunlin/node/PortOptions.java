@@ -83,7 +83,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     }
 
     private static Proxy proxy(String value) {
-        return switch (value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
             case "v1" -> Proxy.V1;
             case "v2" -> Proxy.V2;
             default -> throw new IllegalArgumentException("invalid proxy " + value + ": expected v1 or v2");
@@ -91,7 +91,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     }
 
     private static boolean isSet(String value) {
-        return switch (value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
             default -> throw new IllegalArgumentException("invalid snat " + value + ": expected true or false");

@@ -4,6 +4,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -38,7 +39,7 @@ final class PublishedPortParser {
         if (text.contains("=")) {
             return readLong();
         }
-        Matcher parts = SHORT.matcher(text);
+        Matcher parts = SHORT.matcher(text.toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
             throw invalid(
                     "expected a form such as 8080:80, 192.0.2.1:8080:80 or 8000-8009:8000-8009, optionally with /udp"
@@ -51,7 +52,7 @@ final class PublishedPortParser {
     private List<PublishedPort> readLong() {
         Map<String, String> fields = new HashMap<>();
         for (String field : text.split(",", -1)) {
-            String[] pair = field.split("=", 2);
+            String[] pair = field.strip().toLowerCase(Locale.ROOT).split("\\s*=\\s*", 2);
             boolean isOption = PortOptions.FIELDS.contains(pair[0]);
             if (pair.length < 2 || !isOption && !FIELDS.contains(pair[0])) {
                 throw invalid("invalid field \"" + field

@@ -33,12 +33,9 @@ public record EngineApiSetting(boolean isEnabled, Optional<Path> path, boolean i
         if (text.startsWith("/")) {
             return new EngineApiSetting(true, Optional.of(Path.of(text)), true, Optional.empty());
         }
-        return switch (text) {
-            case "true" -> new EngineApiSetting(true, Optional.empty(), true, Optional.empty());
-            case "false" -> DISABLED;
-            default ->
-                throw new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute path of a"
-                        + " socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME");
-        };
+        boolean isEnabled = NodeFile.asBoolean(text)
+                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute"
+                        + " path of a socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME"));
+        return isEnabled ? new EngineApiSetting(true, Optional.empty(), true, Optional.empty()) : DISABLED;
     }
 }

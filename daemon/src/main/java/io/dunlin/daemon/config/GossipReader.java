@@ -10,6 +10,7 @@ import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /** Reads the {@code gossip} section of the configuration file. */
@@ -80,7 +81,7 @@ final class GossipReader {
     }
 
     private static Profile profile(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "lan" -> Profile.lan();
             case "wan" -> Profile.wan();
             case "local" -> Profile.local();

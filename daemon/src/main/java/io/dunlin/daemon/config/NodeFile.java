@@ -17,6 +17,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.input.PlainText;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
@@ -30,6 +31,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -268,16 +270,13 @@ public final class NodeFile {
     public static Duration duration(String text) {
         try {
             return Duration.parse("PT" + text);
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException(
-                    "\"" + text
-                            + "\" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m",
-                    e);
+        } catch (DateTimeParseException _) {
+            return Durations.parse(text); // Docker's syntax adds units such as ms, but has no values above a year.
         }
     }
 
     private static NodeConfig.SocketKind socketKind(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "auto" -> NodeConfig.SocketKind.AUTO;
             case "linux" -> NodeConfig.SocketKind.LINUX;
             case "portable" -> NodeConfig.SocketKind.PORTABLE;
@@ -288,7 +287,7 @@ public final class NodeFile {
     }
 
     private static NodeConfig.Engine engine(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "auto" -> NodeConfig.Engine.AUTO;
             case "ipsec-mb" -> NodeConfig.Engine.IPSEC_MB;
             case "openssl" -> NodeConfig.Engine.OPENSSL;
@@ -300,10 +299,16 @@ public final class NodeFile {
     }
 
     static boolean parseBoolean(String text) {
-        return switch (text) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new IllegalArgumentException("\"" + text + "\": expected true or false");
+        return asBoolean(text)
+                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\": expected true or false"));
+    }
+
+    /** Reads the Boolean values of YAML 1.1 and 1.2, ignoring case. */
+    static Optional<Boolean> asBoolean(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> Optional.of(true);
+            case "false", "no", "off" -> Optional.of(false);
+            default -> Optional.empty();
         };
     }
 
@@ -315,13 +320,10 @@ public final class NodeFile {
         if (text.startsWith("/")) {
             return Optional.of(Path.of(text));
         }
-        return switch (text) {
-            case "true" -> Optional.of(DockerPlugin.RUN);
-            case "false" -> Optional.empty();
-            default ->
-                throw new IllegalArgumentException("\"" + text
-                        + "\": expected true, false, or the directory that contains docker.sock, such as /run");
-        };
+        boolean isEnabled = asBoolean(text)
+                .orElseThrow(() -> new IllegalArgumentException("\"" + text
+                        + "\": expected true, false, or the directory that contains docker.sock, such as /run"));
+        return isEnabled ? Optional.of(DockerPlugin.RUN) : Optional.empty();
     }
 
     private DesiredNetwork network(MappingReader from) {

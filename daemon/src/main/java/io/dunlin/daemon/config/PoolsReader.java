@@ -31,24 +31,21 @@ final class PoolsReader {
         var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::stateFile);
         var timeout = from.optional("patience", "5s", NodeFile::duration);
         var reclaimAfter = from.optional("reclaimAfter", "24h", NodeFile::duration);
+        List<String> ranges = from.list("ranges", "10.20.0.0/16", Function.identity());
+        @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.integer("maskLength", 26, 0)) : null;
+        List<Subnet> excluded = from.list("exclude", "10.20.7.0/24", Subnet::parse);
+        var quarantine = from.optional("quarantine", "1m", NodeFile::duration);
+        // The values are read first, because their errors already have a location.
         try {
-            PoolsConfig pools = PoolsConfig.DEFAULT.ranges(ranges(from));
+            IpamConfig ipam = PoolRanges.of(ranges.isEmpty() ? DEFAULT_RANGES : ranges, mask)
+                    .exclude(excluded.toArray(Subnet[]::new));
+            PoolsConfig pools =
+                    PoolsConfig.DEFAULT.ranges(quarantine.map(ipam::quarantine).orElse(ipam));
             pools = file.map(pools::stateFile).orElse(pools);
             pools = timeout.map(pools::patience).orElse(pools);
             return reclaimAfter.map(pools::reclaimAfter).orElse(pools);
         } catch (IllegalArgumentException | BadInput e) {
             throw new BadInput(from.location() + e.getMessage(), e);
         }
-    }
-
-    private static IpamConfig ranges(MappingReader from) {
-        List<String> ranges = from.list("ranges", "10.20.0.0/16", Function.identity());
-        @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.integer("maskLength", 26, 0)) : null;
-        IpamConfig config = PoolRanges.of(ranges.isEmpty() ? DEFAULT_RANGES : ranges, mask);
-        config = config.exclude(
-                from.list("exclude", "10.20.7.0/24", Subnet::parse).toArray(Subnet[]::new));
-        return from.optional("quarantine", "1m", NodeFile::duration)
-                .map(config::quarantine)
-                .orElse(config);
     }
 }

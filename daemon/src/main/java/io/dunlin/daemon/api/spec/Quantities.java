@@ -1,12 +1,9 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.config.NodeFile;
-import io.dunlin.swarm.spec.Durations;
-import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Parses the numbers and durations of a service's settings. Invalid text causes an {@link IllegalArgumentException}. */
-public final class Quantities {
+/** Parses the numbers of a service's settings. Invalid text causes an {@link IllegalArgumentException}. */
+final class Quantities {
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
 
     private Quantities() {}
@@ -25,19 +22,5 @@ public final class Quantities {
             throw new IllegalArgumentException(error);
         }
         return Double.parseDouble(text);
-    }
-
-    /** Parses a duration in the syntax of the configuration file, or in Docker's, which adds units such as {@code ms}. */
-    public static Duration duration(String text) {
-        try {
-            return NodeFile.duration(text);
-        } catch (IllegalArgumentException failure) {
-            try {
-                return Durations.parse(text);
-            } catch (IllegalArgumentException other) {
-                failure.addSuppressed(other);
-                throw failure;
-            }
-        }
     }
 }

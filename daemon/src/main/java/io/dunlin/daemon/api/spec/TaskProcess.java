@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api.spec;
 
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.spec.Sizes;
 import java.util.Locale;
@@ -33,7 +34,7 @@ public record TaskProcess(
         if (stopSignal != null || stopGrace != null) {
             spec = spec.stop(
                     stopSignal == null ? null : stopSignal.toUpperCase(Locale.ROOT),
-                    stopGrace == null ? spec.stopGrace() : Quantities.duration(stopGrace));
+                    stopGrace == null ? spec.stopGrace() : NodeFile.duration(stopGrace));
         }
         return restart == null ? spec : spec.restart(TaskSpec.Restart.parse(restart));
     }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api.spec;
 
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
@@ -36,7 +37,7 @@ public record TaskRollout(
     UpdatePolicy applyTo(UpdatePolicy before, String purpose) {
         UpdatePolicy policy = atATime == null ? before : before.parallelism(atATime);
         policy = pause == null ? policy : policy.delay(delay(pause, purpose));
-        policy = monitor == null ? policy : policy.monitor(Quantities.duration(monitor));
+        policy = monitor == null ? policy : policy.monitor(NodeFile.duration(monitor));
         policy = maxFailureRatio == null ? policy : policy.maxFailureRatio(Quantities.ratio(maxFailureRatio));
         if (order != null) {
             String chosen = oneOf(purpose + " order", order, List.of("start-first", "stop-first"));
@@ -50,7 +51,7 @@ public record TaskRollout(
     }
 
     private static Duration delay(String text, String purpose) {
-        Duration delay = Quantities.duration(text);
+        Duration delay = NodeFile.duration(text);
         if (delay.compareTo(Durations.MAX) > 0) {
             throw new BadInput("the " + purpose + " delay of " + delay.toHours() + "h is too long: the maximum is "
                     + Durations.format(Durations.MAX));

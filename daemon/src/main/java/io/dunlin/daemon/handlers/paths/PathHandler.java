@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.api.spec.Quantities;
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -132,7 +132,7 @@ public record PathHandler(OverlayNode node) {
     private static Duration timeout(@Nullable String text, Duration byDefault) {
         Duration timeout;
         try {
-            timeout = text == null ? byDefault : Quantities.duration(text);
+            timeout = text == null ? byDefault : NodeFile.duration(text);
         } catch (IllegalArgumentException e) {
             throw new BadInput("timeout: " + e.getMessage(), e);
         }
