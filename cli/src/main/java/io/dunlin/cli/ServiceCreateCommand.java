@@ -244,7 +244,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
             printNotice("service " + service.name() + " joined network " + service.network()
                     + " (use --network to choose another)");
         }
-        AccessWarnings.of(service, AccessChange.NONE).forEach(this::printNotice);
+        AccessWarnings.of(node, service, AccessChange.of(allowed, allowMode)).forEach(this::printNotice);
         return follow(node, created, Convergence.Goal.CREATE, ServiceText::details);
     }
 }

@@ -81,17 +81,42 @@ class ReplyTextTest {
     void surprisingAccessRulesCauseAWarning() {
         var removal = new AccessChange(List.of(), List.of(), List.of("api"), null, false);
 
-        assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE)).isEmpty();
-        assertThat(AccessWarnings.of(publishedWith(null), removal))
+        assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE, List.of())).isEmpty();
+        assertThat(AccessWarnings.of(publishedWith(null), removal, List.of()))
                 .singleElement()
                 .asString()
                 .contains("accepts everything");
-        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal))
+        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal, List.of()))
                 .singleElement()
                 .asString()
                 .contains("add the rule \"outside\"");
-        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("outside:80"), "enforce", 0, 0)), removal))
+        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("outside:80"), "enforce", 0, 0)), removal, List.of()))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                   | all         | no service is named all, so the rule all admits nobody: to admit everyone, run
+                   | wbe:80      | no service is named wbe, so the rule wbe:80 admits nobody until one is created
+                   | WEB:8080    | names port 8080, but rules apply to the backends' ports: use 80
+            81:90  | web:81      | names port 81, but rules apply to the backends' ports: use 90
+            81:90  | web:5432    | names no port that service web declares for its backends: expected one of [80, 90]
+            81:90  | web:85-95   |
+            81:90  | web/icmp    |
+                   | web:5432    |
+                   | endpoint=x  |
+            """)
+    void aRuleThatProbablyAdmitsNobodyCausesAWarning(@Nullable String port, String rule, @Nullable String expected) {
+        ServicesReply.Service web = service(
+                "vip",
+                List.of(),
+                port == null ? List.of() : List.of(port),
+                PublishedPorts.of(List.of(PublishedPort.tcp(8080, 80))).ports(),
+                new ServiceAccess(List.of(rule, "outside"), "enforce", 0, 0));
+
+        List<String> warnings = AccessWarnings.of(web, AccessChange.of(List.of(rule), null), List.of(web));
+
+        assertThat(warnings).hasSize(expected == null ? 0 : 1).allMatch(warning -> warning.contains(expected));
     }
 
     @Test
