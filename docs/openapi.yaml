@@ -52,8 +52,22 @@ paths:
               required: [packets]
               properties:
                 packets: {type: integer}
+                endpoint: {type: string, description: As for /flows}
+                service: {type: string, description: As for /flows}
+                verdict: {type: string, description: As for /flows}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /flows:
+    get:
+      summary: "Lists who has recently called whom, most recent first"
+      parameters:
+        - {name: scope, in: query, schema: {type: string, enum: [node, cluster], default: node}}
+        - {name: endpoint, in: query, schema: {type: string}, description: An endpoint on either side}
+        - {name: service, in: query, schema: {type: string}, description: A service on either side}
+        - {name: verdict, in: query, schema: {type: string}, description: "Verdicts, separated by commas. refused stands for all that did not pass"}
+      responses:
+        '200': {description: The flows, content: {application/json: {schema: {$ref: '#/components/schemas/Flows'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /capture:
     post:
@@ -778,6 +792,36 @@ components:
         fault: {type: boolean, description: Whether the condition prevents traffic}
         what: {type: string}
         remedy: {type: string}
+    Flows:
+      type: object
+      properties:
+        flows: {type: array, items: {$ref: '#/components/schemas/Flow'}}
+        missingNodes: {type: object, additionalProperties: {type: string}, description: The reason for each node that did not answer}
+        warnings: {type: array, items: {type: string}, description: The reasons why flows may be missing}
+        since: {type: string, format: date-time, description: The time since which all reporting nodes have been recording}
+    Flow:
+      type: object
+      properties:
+        node: {type: string, description: The node that recorded the flow}
+        network: {type: string}
+        caller: {$ref: '#/components/schemas/FlowParty'}
+        target: {$ref: '#/components/schemas/FlowParty'}
+        protocol: {type: string, enum: [tcp, udp, sctp]}
+        port: {type: integer, description: "The backend's port, or the virtual IP's if it is not offered. 0 stands for many ports"}
+        verdict: {type: string, enum: [allowed, sent, audited, denied, no-backend, port-not-offered, dropped]}
+        dropReason: {type: string, description: "The counter of a refused flow, as in stats; otherwise empty"}
+        count: {type: integer}
+        answered: {type: boolean, description: Whether the target has ever responded}
+        scan: {type: boolean, description: Whether only a port scan made these calls}
+        first: {type: string, format: date-time}
+        last: {type: string, format: date-time}
+    FlowParty:
+      type: object
+      properties:
+        endpoint: {type: string, description: "Empty for a client of a published port, a virtual IP or an unassigned address"}
+        node: {type: string}
+        services: {type: array, items: {type: string}}
+        address: {type: string, description: The address in the latest call}
     Whois:
       type: object
       properties:

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             ProxyCommand.class,
             AgentCommand.class,
             StatsCommand.class,
+            FlowsCommand.class,
             TraceCommand.class,
             CaptureCommand.class,
             PingCommand.class,

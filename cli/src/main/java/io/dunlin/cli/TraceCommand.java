@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
@@ -20,12 +21,19 @@ import picocli.CommandLine.Spec;
             "Trace packets through a node.",
             "Prints the stages that each packet passes through, as packets arrive. Exits after the last packet, or on Ctrl-C."
         },
-        footer = {"  overlay-node trace", "  overlay-node trace --node host1 --packets 100"})
+        footer = {
+            "  overlay-node trace",
+            "  overlay-node trace --node host1 --packets 100",
+            "  overlay-node trace --service db --verdict refused"
+        })
 final class TraceCommand implements Callable<Integer> {
     private static final int MAX_PACKETS = 10_000;
 
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
+
+    @Mixin
+    private FlowFilterOptions filter = new FlowFilterOptions();
 
     @Option(
             names = "--packets",
@@ -43,9 +51,10 @@ final class TraceCommand implements Callable<Integer> {
         if (packets < 1 || packets > MAX_PACKETS) {
             throw new BadInput("invalid --packets " + packets + ": expected 1 to " + MAX_PACKETS);
         }
+        FlowSelection selection = filter.selection();
         PrintWriter out = spec.commandLine().getOut();
         try (var client = ControlClient.connect(nodeOptions.socket())) {
-            client.trace(packets, line -> out.println(PrintableText.of(line)));
+            client.trace(packets, selection, line -> out.println(PrintableText.of(line)));
         }
         return ExitCode.OK;
     }

@@ -128,6 +128,7 @@ final class NodeNetworks {
     /** Removes a network that has been closed. */
     void remove(OverlayNetwork network) {
         networks.remove(network.spec().name(), network);
+        node.dataPaths().recentFlows().forget(network.vni().value());
         snapshot = all();
     }
 

@@ -65,6 +65,7 @@ public final class OverlayNode implements AutoCloseable {
     private final NodeNetworks networks;
 
     private final NodeCluster cluster;
+    private final NodeFlows flows;
 
     private volatile boolean closed; // written under the lock
 
@@ -184,6 +185,7 @@ public final class OverlayNode implements AutoCloseable {
                     ENTROPY.get(),
                     new DerivedKeys(),
                     this::encryptPaths);
+            this.flows = new NodeFlows(context, networks, cluster, managers);
             report.include(cluster::joinProblems);
             report.include(new NodeProblems(
                     this,
@@ -500,11 +502,12 @@ public final class OverlayNode implements AutoCloseable {
      *     the node
      */
     public void trace(int packets, Consumer<String> lines) throws IOException {
-        if (packets < 0) {
-            throw new IllegalArgumentException(
-                    "invalid number of packets to trace " + packets + ": expected 0 or more");
-        }
-        context.dataPaths().trace(packets, lines);
+        var _ = flows.trace(packets, FlowFilter.ALL, lines);
+    }
+
+    /** Returns a view of who has recently called whom, on this node or in the cluster. */
+    public NodeFlows flows() {
+        return flows;
     }
 
     /**

@@ -63,7 +63,7 @@ public final class TaskText {
         return task.failures() > 1 ? task.why() + " (" + count + ")" : task.why();
     }
 
-    private static String ago(long millis) {
+    static String ago(long millis) {
         Duration age = Duration.ofMillis(Math.max(0, millis));
         if (age.toSeconds() < 60) {
             return age.toSeconds() + " s ago";

@@ -12,10 +12,12 @@ import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
 import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
+import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.plane.LocalServices;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
+import io.dunlin.node.FlowFilter;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.overlay.input.BadInput;
@@ -60,16 +62,17 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         if (packets < 1 || packets > MAX_TRACED_PACKETS) {
             throw new BadInput("invalid packet count " + given + ": expected 1 to " + MAX_TRACED_PACKETS);
         }
-        return client -> sendTrace(packets, client);
+        FlowFilter filter = new FlowSelection(request.endpoint(), request.service(), request.verdict()).toFilter();
+        return client -> sendTrace(packets, filter, client);
     }
 
     /** Streams the packet trace to the client, until the last trace line has been sent or the client disconnects. */
-    private void sendTrace(int packets, Response.Client client) throws IOException {
+    private void sendTrace(int packets, FlowFilter filter, Response.Client client) throws IOException {
         // The queue has capacity for the whole trace, so a slow client cannot block the data path worker or cause lines
         // to be dropped.
         var lines = new ArrayBlockingQueue<String>(packets);
+        Runnable stop = node.flows().trace(packets, filter, lines::offer);
         Thread watcher = client.interruptOnDisconnect();
-        node.trace(packets, lines::offer);
         try {
             for (int i = 0; i < packets; i++) {
                 client.send(StreamReply.ofLine(withNodeNames(lines.take())));
@@ -79,6 +82,7 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
             throw new IOException("the client has disconnected", e);
         } finally {
             watcher.interrupt();
+            stop.run(); // A trace whose filter matches nothing would slow the node down forever.
         }
     }
 

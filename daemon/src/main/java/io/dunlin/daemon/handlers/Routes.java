@@ -11,6 +11,7 @@ import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.request.LogRequests.GetLogPage;
 import io.dunlin.daemon.api.request.LogRequests.ListLogSources;
 import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
@@ -57,6 +58,7 @@ import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
 import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
 import io.dunlin.daemon.api.request.TokenRequests.RemoveToken;
 import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.handlers.flows.FlowHandler;
 import io.dunlin.daemon.handlers.paths.PathHandler;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
@@ -140,6 +142,8 @@ public final class Routes {
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
+            var flows = new FlowHandler(node);
+            routes.add(Route.of(ListFlows.class, flows::list));
             routes.add(Route.streaming(CapturePackets.class, new CaptureHandler(node, networks)::capture)
                     .rejectingConflicts());
             routes.addAll(networkResources(plane, networks, services));

@@ -15,6 +15,7 @@ import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
 import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
+import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SaKey;
@@ -28,6 +29,9 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.upkeep.EndpointReconciler;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.testkit.Await;
+import io.dunlin.testkit.Ipv4Packet;
+import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -155,7 +159,7 @@ class NodeRequestsTest extends NodeUnderControl {
         var lines = new ArrayBlockingQueue<String>(100);
         var tracing = Thread.ofVirtual().start(() -> {
             try (var client = ControlClient.connect(path)) {
-                client.trace(2, lines::add);
+                client.trace(2, new FlowSelection(null, null, null), lines::add);
                 lines.add("end");
             } catch (IOException e) {
                 lines.add(e.toString());
@@ -171,6 +175,25 @@ class NodeRequestsTest extends NodeUnderControl {
         lines.drainTo(seen);
         assertThat(seen).hasSize(3).last().isEqualTo("end");
         assertThat(seen.getFirst()).startsWith("#1 ");
+    }
+
+    @Test
+    void listsAndFiltersFlows() throws IOException {
+        var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
+        var endpoint =
+                network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
+        var syn = Transport.tcp(4000, 80, Transport.SYN, new byte[0], new byte[0]);
+        endpoint.packets()
+                .write(ByteBuffer.wrap(
+                        Ipv4Packet.of("10.0.0.2", "10.0.0.9").carrying(syn).bytes()));
+        Await.await(() -> !node.flows().local().flows().isEmpty());
+
+        assertThat(ask("GET /v1/flows?scope=cluster&endpoint=e&verdict=audited,refused HTTP/1.1\r\n\r\n"))
+                .contains("\"port\":80,\"verdict\":\"dropped\",\"dropReason\":\"unknown-destination\",\"count\":1");
+        assertThat(ask("{\"ask\":\"flows\",\"verdict\":\"allowed\"}\n")).contains("\"flows\":[]");
+        assertThat(ask("{\"ask\":\"flows\",\"scope\":\"world\"}\n")).contains("expected node or cluster");
+        assertThat(ask("{\"ask\":\"trace\",\"packets\":1,\"verdict\":\"bad\"}\n"))
+                .contains("unknown verdict", "port-not-offered, dropped or refused");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.EngineApiReply;
+import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.NodesReply;
@@ -31,6 +32,7 @@ import io.dunlin.daemon.api.request.CallerRequests;
 import io.dunlin.daemon.api.request.CaptureRequests;
 import io.dunlin.daemon.api.request.ConfigRequests;
 import io.dunlin.daemon.api.request.EndpointRequests;
+import io.dunlin.daemon.api.request.FlowRequests;
 import io.dunlin.daemon.api.request.LogRequests;
 import io.dunlin.daemon.api.request.MemberRequests;
 import io.dunlin.daemon.api.request.NetworkRequests;
@@ -121,6 +123,7 @@ class OpenApiTest extends NodeUnderControl {
                         TokenRequests.class,
                         ConfigRequests.class,
                         CallerRequests.class,
+                        FlowRequests.class,
                         MemberRequests.class,
                         SwarmRequests.class)
                 .flatMap(holder -> Stream.of(holder.getClasses()));
@@ -201,6 +204,9 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Endpoint", EndpointsReply.Endpoint.class),
                         Map.entry("Service", ServicesReply.Service.class),
                         Map.entry("ServiceAccess", ServiceAccess.class),
+                        Map.entry("Flows", FlowsReply.class),
+                        Map.entry("Flow", FlowsReply.Flow.class),
+                        Map.entry("FlowParty", FlowsReply.Party.class),
                         Map.entry("Whois", WhoisReply.class),
                         Map.entry("Caller", WhoisReply.Endpoint.class),
                         Map.entry("Health", ServicesReply.Health.class),

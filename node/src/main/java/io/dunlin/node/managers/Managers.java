@@ -37,6 +37,11 @@ public interface Managers {
     /** Returns whether a node has been removed from the swarm, and so must not receive new keys. */
     boolean isRemoved(String node);
 
+    /** Returns whether the node with this name is a manager. Does not block. */
+    default boolean isManager(String node) {
+        return false;
+    }
+
     /** Returns the signer and verifier of the node's key exchanges. */
     default PeerAuthenticator authenticator() {
         return PeerAuthenticator.NONE;

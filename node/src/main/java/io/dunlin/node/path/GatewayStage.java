@@ -1,6 +1,7 @@
 package io.dunlin.node.path;
 
 import io.dunlin.lb.dns.NameStreams;
+import io.dunlin.node.flows.FlowRecorder;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.vxlan.EchoAnswer;
 import io.dunlin.vxlan.ForwardingTable;
@@ -19,12 +20,15 @@ final class GatewayStage {
     private final PacketBatch batch;
     private final Egress egress;
     private final Counters counters;
+    private final FlowRecorder recorder;
     private final @Nullable GatewayDns names;
 
-    GatewayStage(PacketBatch batch, Egress egress, Counters counters, @Nullable GatewayDns names) {
+    GatewayStage(
+            PacketBatch batch, Egress egress, Counters counters, FlowRecorder recorder, @Nullable GatewayDns names) {
         this.batch = batch;
         this.egress = egress;
         this.counters = counters;
+        this.recorder = recorder;
         this.names = names;
     }
 
@@ -70,6 +74,7 @@ final class GatewayStage {
     private void reject(int i, Route.Local own) {
         if (NameStreams.refuseOtherPort(batch, i)) {
             counters.drop(DropReason.GATEWAY); // Count the original packet as dropped. Its buffer now holds the RST.
+            recorder.refused(DropReason.GATEWAY);
             egress.toDevice(i, own);
         } else {
             batch.drop(i, DropReason.GATEWAY);

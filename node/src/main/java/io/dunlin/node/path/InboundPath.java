@@ -1,6 +1,7 @@
 package io.dunlin.node.path;
 
 import io.dunlin.node.capture.Tap;
+import io.dunlin.node.flows.FlowRecorder;
 import io.dunlin.node.transit.LinkInbox;
 import io.dunlin.node.transit.Origin;
 import io.dunlin.node.transit.Transit;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link PeerOffloads} handles checksums and segmentation that a Linux peer offloaded to an interface that
  *       performs neither.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
+ *   <li>{@link FlowRecorder} records the packets that start or answer a call, with their verdict.
  *   <li>{@link GroCoalescer} coalesces consecutive segments into one GRO packet.
  *   <li>{@link ServiceStage}, in networks with services, rewrites the source of a backend's reply to the virtual IP.
  *   <li>{@link MulticastStage} copies multicast and broadcast packets, in networks with that option.
@@ -66,6 +68,7 @@ public final class InboundPath {
     private final GroCoalescer coalescer;
     private final Egress egress;
     private final PolicyFilter policy;
+    private final FlowRecorder recorder;
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
 
@@ -131,6 +134,7 @@ public final class InboundPath {
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
         this.arrivals = new ArrivalStage(transit, esp, egress, counters);
         this.policy = new PolicyFilter(batch, services, egress);
+        this.recorder = services.recorder();
     }
 
     /**
@@ -273,7 +277,14 @@ public final class InboundPath {
             TunnelEcn.decapsulate(batch, i);
         }
         if (!batch.isDropped(i)) {
+            boolean isFollowed = recorder.begin(batch, i, decap.network(i).vni().value(), trace != null, nowNanos);
             forward(i, table, trace, nowNanos);
+            if (isFollowed) {
+                recorder.end(batch, i, table, nowNanos);
+            }
+            if (trace != null) {
+                trace.decided(i, recorder.outcome());
+            }
         }
     }
 
@@ -376,6 +387,7 @@ public final class InboundPath {
                     && services.clients().isRefused()
                     && PacketRoute.ofDestination(batch, i, vni, table) instanceof Route.Local backend) {
                 counters.drop(DropReason.SPOOFED_SOURCE);
+                recorder.refused(DropReason.SPOOFED_SOURCE);
                 SynReset.answer(batch, i);
                 returnToSender(i, backend, network, nowNanos);
             } else {
@@ -452,6 +464,7 @@ public final class InboundPath {
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answerAsDestination(batch, i, network.mtu())) {
             // Count the original packet as dropped. Its buffer now holds the ICMP error.
             counters.drop(DropReason.TOO_BIG);
+            recorder.refused(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             returnToSender(i, destination, network, nowNanos);
         } else {

@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.node.capture.Tap;
+import io.dunlin.node.flows.FlowRecorder;
 import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.transit.Transit;
 import io.dunlin.vxlan.FlowHash;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       available.
  *   <li>{@link PathEgress} takes the packets for peers that are not reached directly. It has them encrypted in any
  *       network, and sends them through a punched hole, a relay or a link.
+ *   <li>{@link FlowRecorder} records the packets that start or answer a call, with their verdict.
  *   <li>{@link MulticastStage} copies multicast and broadcast packets, in networks with that option.
  *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
  *       node's own reply.
@@ -71,6 +73,7 @@ public final class OutboundPath {
     private final ServiceStage services;
     private final Egress egress;
     private final PolicyFilter policy;
+    private final FlowRecorder recorder;
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
@@ -147,7 +150,8 @@ public final class OutboundPath {
         this.mtus = mtus;
         this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
-        this.gateway = new GatewayStage(batch, egress, counters, names);
+        this.recorder = services.recorder();
+        this.gateway = new GatewayStage(batch, egress, counters, recorder, names);
         this.policy = new PolicyFilter(batch, services, egress);
     }
 
@@ -195,7 +199,14 @@ public final class OutboundPath {
                 trace.released(batch, i);
             }
             if (!batch.isDropped(i)) {
+                boolean isFollowed = recorder.begin(batch, i, vni, trace != null, nowNanos);
                 forward(i, device, network, table, trace, nowNanos);
+                if (isFollowed) {
+                    recorder.end(batch, i, table, nowNanos);
+                }
+                if (trace != null) {
+                    trace.decided(i, recorder.outcome());
+                }
             }
         }
         if (multicast != null) {
@@ -431,6 +442,7 @@ public final class OutboundPath {
             return;
         }
         counters.drop(DropReason.SPOOFED_SOURCE);
+        recorder.refused(DropReason.SPOOFED_SOURCE);
         SynReset.answer(batch, i);
         services.inbound(batch, i, vni, nowNanos); // The ingress endpoint expects the RST from the virtual IP.
         egress.toDevice(i, ingress);
@@ -444,7 +456,11 @@ public final class OutboundPath {
         Route gateway = PacketRoute.defaultRoute(batch, i, vni, table);
         boolean isGateway =
                 gateway instanceof Route.Local there && isSame(there.device().queue(worker), device);
-        return isGateway ? gateway : services.clients().ingress(vni);
+        if (!isGateway) {
+            return services.clients().ingress(vni);
+        }
+        recorder.fromGateway();
+        return gateway;
     }
 
     /**
@@ -472,12 +488,14 @@ public final class OutboundPath {
                 isRewritten = true;
                 // Recompute the flow hash, so that it matches the hash that the other node computes for the replies.
                 FlowHash.renew(batch, i);
+                recorder.balanced(batch, i);
                 if (trace != null) {
                     trace.balanced(batch, i);
                 }
                 yield true;
             }
             case ANSWERED -> {
+                recorder.refused(DropReason.SERVICE_UNAVAILABLE);
                 egress.toDevice(i, own);
                 yield false;
             }
@@ -508,6 +526,7 @@ public final class OutboundPath {
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answer(batch, i, network, mtu)) {
             // Count the original packet as dropped. Its buffer now holds the ICMP error.
             counters.drop(DropReason.TOO_BIG);
+            recorder.refused(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             if (hasServices) {
                 services.inbound(

@@ -1,5 +1,8 @@
 package io.dunlin.node.path;
 
+import io.dunlin.node.FlowFilter;
+import io.dunlin.node.FlowVerdict;
+import io.dunlin.node.flows.PacketOutcome;
 import io.dunlin.node.transit.PathFrame;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.packet.DropReason;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PacketTrace {
     private final Lines lines;
     private final StringBuilder[] notes;
+    private final PacketOutcome[] outcomes;
 
     /** Whether each packet was copied for a group. Only its copies are sent, so it has no outcome of its own. */
     private final boolean[] isCopied;
@@ -28,6 +32,7 @@ public final class PacketTrace {
     public PacketTrace(Lines lines, int capacity) {
         this.lines = lines;
         this.notes = new StringBuilder[capacity];
+        this.outcomes = new PacketOutcome[capacity];
         this.isCopied = new boolean[capacity];
     }
 
@@ -35,6 +40,7 @@ public final class PacketTrace {
     public static final class Lines {
         private final Consumer<String> consumer;
         private final int packets;
+        private final FlowFilter filter;
         private final StandIns standIns;
         private int written;
 
@@ -42,13 +48,20 @@ public final class PacketTrace {
          * Creates the output for a trace of a limited number of packets.
          *
          * @param packets the number of packets to trace
+         * @param filter selects the packets that are reported and counted
          * @param consumer receives one line per packet
          * @param standIns gives the underlay addresses of the VTEPs
          */
-        public Lines(int packets, Consumer<String> consumer, StandIns standIns) {
+        public Lines(int packets, FlowFilter filter, Consumer<String> consumer, StandIns standIns) {
+            this.filter = filter;
             this.standIns = standIns;
             this.packets = packets;
             this.consumer = consumer;
+        }
+
+        /** Ends the trace early. */
+        public synchronized void stop() {
+            written = packets;
         }
 
         private synchronized boolean isDone() {
@@ -78,6 +91,7 @@ public final class PacketTrace {
                 note.append(", ").append(PacketText.ofPacket(batch, i));
             }
             notes[i] = note;
+            outcomes[i] = PacketOutcome.UNKNOWN;
             isCopied[i] = false;
         }
     }
@@ -87,6 +101,7 @@ public final class PacketTrace {
      */
     void released(PacketBatch batch, int index) {
         notes[index] = new StringBuilder("previously held, ").append(PacketText.ofPacket(batch, index));
+        outcomes[index] = PacketOutcome.UNKNOWN;
         isCopied[index] = false;
     }
 
@@ -122,6 +137,11 @@ public final class PacketTrace {
         notes[index].append(" | ").append(explanation);
     }
 
+    /** Records the parties of a packet, and whether it was passed on or refused. */
+    void decided(int index, PacketOutcome outcome) {
+        outcomes[index] = outcome;
+    }
+
     /** Records that a multicast or broadcast packet is copied for its receivers. */
     void copied(int index, int endpoints, int vteps) {
         notes[index].append(" | copied for " + endpoints + " local endpoint(s) and " + vteps + " VTEP(s)");
@@ -131,12 +151,27 @@ public final class PacketTrace {
     /** Writes one trace line for each packet of a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {
-            lines.write(isCopied[i] ? notes[i] : notes[i].append(" | ").append(outcome(batch, i, egress)));
+            if (lines.filter.matches(outcomes[i].source(), outcomes[i].destination(), verdict(batch, i))) {
+                lines.write(isCopied[i] ? notes[i] : notes[i].append(" | ").append(outcome(batch, i, egress)));
+            }
         }
     }
 
-    private static String outcome(PacketBatch batch, int i, Egress egress) {
+    /** A packet that was passed on may still have been dropped by its device or socket. */
+    private FlowVerdict verdict(PacketBatch batch, int i) {
+        if (isCopied[i]) {
+            return FlowVerdict.ALLOWED;
+        }
+        FlowVerdict decided = outcomes[i].verdict();
+        return batch.isDropped(i) && !decided.isRefused() ? FlowVerdict.DROPPED : decided;
+    }
+
+    private String outcome(PacketBatch batch, int i, Egress egress) {
         DropReason reason = batch.dropReason(i);
+        PacketOutcome decided = outcomes[i];
+        if (decided.reason() != null) {
+            return (reason == null ? "refused " : "dropped ") + decided.reason() + ": " + decided.explanation();
+        }
         if (reason != null) {
             return "dropped " + reason + ": " + reason.description();
         }

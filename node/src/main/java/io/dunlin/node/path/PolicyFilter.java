@@ -106,6 +106,7 @@ final class PolicyFilter {
             ForwardingTable table,
             @Nullable PacketTrace trace,
             long now) {
+        services.recorder().checked(verdict);
         if (trace != null && verdict != Verdict.UNCHECKED) {
             trace.checked(i, stage.explain(verdict, table));
         }

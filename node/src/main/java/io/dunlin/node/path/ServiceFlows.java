@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.flows.RecentFlows;
 import io.dunlin.node.policy.Guards;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param clients the clients outside the overlay
  * @param isolation the filter for isolated endpoints
  * @param guards the endpoints that have access rules
+ * @param recent the table of who has called whom
  */
 public record ServiceFlows(
         FlowTable flows,
@@ -22,7 +24,19 @@ public record ServiceFlows(
         ServedNetworks networks,
         ExternalClients clients,
         Isolation isolation,
-        Guards guards) {
+        Guards guards,
+        RecentFlows recent) {
+    /** Creates load-balancing state with an empty table of recent flows. */
+    public ServiceFlows(
+            FlowTable flows,
+            AtomicReference<ServiceTable> table,
+            ServedNetworks networks,
+            ExternalClients clients,
+            Isolation isolation,
+            Guards guards) {
+        this(flows, table, networks, clients, isolation, guards, new RecentFlows());
+    }
+
     /** Creates load-balancing state in which no external clients, isolated endpoints or rules are registered. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
         this(flows, table, networks, new ExternalClients(0), new Isolation(), Guards.none());
@@ -30,7 +44,7 @@ public record ServiceFlows(
 
     /** Returns the same state with other guards. */
     public ServiceFlows with(Guards other) {
-        return new ServiceFlows(flows, table, networks, clients, isolation, other);
+        return new ServiceFlows(flows, table, networks, clients, isolation, other, recent);
     }
 
     /** Returns an instance with an empty flow table and service table, for a data path that has no services. */

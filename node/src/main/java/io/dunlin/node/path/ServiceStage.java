@@ -2,6 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.Balancer;
 import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.node.flows.FlowRecorder;
 import io.dunlin.node.policy.PolicyStage;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -16,11 +17,13 @@ public final class ServiceStage {
     private final ClientStage clients;
     private final Isolation isolation;
     private final PolicyStage policy;
+    private final FlowRecorder recorder;
 
     public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
         this.networks = shared.networks();
         this.isolation = shared.isolation();
         this.policy = new PolicyStage(shared.guards(), counters);
+        this.recorder = new FlowRecorder(shared.recent(), shared.guards(), shared.table());
         this.clients = new ClientStage(shared.clients(), shared.table());
         this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
     }
@@ -40,6 +43,11 @@ public final class ServiceStage {
     /** Returns the worker's stage for access rules. */
     public PolicyStage policy() {
         return policy;
+    }
+
+    /** Returns the worker's recorder of recent flows. */
+    public FlowRecorder recorder() {
+        return recorder;
     }
 
     /**

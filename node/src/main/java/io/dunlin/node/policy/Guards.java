@@ -208,8 +208,8 @@ public final class Guards {
         return byAddress.get(vni, high, low);
     }
 
-    @Nullable
-    Identity identity(int vni, long high, long low) {
+    /** Returns the endpoint behind an address, whether or not it has rules. Thread-safe, and does not allocate. */
+    public @Nullable Identity identity(int vni, long high, long low) {
         return identities.get().get(vni, high, low);
     }
 

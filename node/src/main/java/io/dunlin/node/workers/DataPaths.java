@@ -4,9 +4,11 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.lb.FlowTable;
+import io.dunlin.node.FlowFilter;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeStats;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.flows.RecentFlows;
 import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.PacketTrace;
 import io.dunlin.node.path.ProbeStage;
@@ -53,6 +55,7 @@ public final class DataPaths implements AutoCloseable {
 
     private final List<DataPath> all;
     private final FlowTable flows;
+    private final RecentFlows recentFlows;
     private final String socketKind;
     private final int port;
     private final PathTable paths;
@@ -61,7 +64,7 @@ public final class DataPaths implements AutoCloseable {
 
     private DataPaths(
             List<DataPath> all,
-            FlowTable flows,
+            ServiceFlows services,
             PathTable paths,
             ExtraSockets extraSockets,
             StandIns standIns,
@@ -72,7 +75,8 @@ public final class DataPaths implements AutoCloseable {
         this.extraSockets = extraSockets;
         this.port = port;
         this.all = all;
-        this.flows = flows;
+        this.flows = services.flows();
+        this.recentFlows = services.recent();
         String kind = all.getFirst().socketKind();
         this.socketKind = remark.isEmpty() ? kind : kind + ": " + remark;
     }
@@ -128,7 +132,7 @@ public final class DataPaths implements AutoCloseable {
         }
         List<DataPath> all = List.copyOf(started);
         var extraSockets = new ExtraSockets(all, platform, config.offloads());
-        var paths = new DataPaths(all, services.flows(), pathTable, extraSockets, standIns, port, platform.remark());
+        var paths = new DataPaths(all, services, pathTable, extraSockets, standIns, port, platform.remark());
         LOG.info(
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
@@ -144,6 +148,11 @@ public final class DataPaths implements AutoCloseable {
     /** Returns the data path of each worker. */
     public List<DataPath> all() {
         return all;
+    }
+
+    /** Returns the table in which the workers record who calls whom. */
+    public RecentFlows recentFlows() {
+        return recentFlows;
     }
 
     /** Returns the port on which the workers receive. */
@@ -287,13 +296,14 @@ public final class DataPaths implements AutoCloseable {
 
     /**
      * Starts tracing the given number of packets on all workers, or stops tracing if the number is 0. See
-     * {@code OverlayNode.trace}.
+     * {@code NodeFlows.trace}.
      */
-    public void trace(int packets, Consumer<String> lines) throws IOException {
-        var shared = new PacketTrace.Lines(packets, lines, standIns);
+    public Runnable trace(int packets, FlowFilter filter, Consumer<String> lines) throws IOException {
+        var shared = new PacketTrace.Lines(packets, filter, lines, standIns);
         for (DataPath path : all) {
             path.trace(packets == 0 ? null : shared);
         }
+        return shared::stop;
     }
 
     @Override

@@ -29,20 +29,23 @@ final class WarmUpRules {
         return identities;
     }
 
+    /** Names the endpoints with these addresses, which rules and the recording of flows need. */
+    void identify(List<IpAddress> addresses, int vni) {
+        for (IpAddress address : addresses) {
+            List<String> services = List.of(address.isIpv4() ? SERVICE : "other");
+            identities =
+                    identities.with(new Vni(vni), address, Identity.of("warm.1", "warm-up", services, Map.of("a", "c")));
+        }
+    }
+
     /** Gives rules to the host's endpoint in the given networks, unless it has rules already. */
-    void enforce(List<IpAddress> own, List<IpAddress> peer, int... vnis) {
+    void enforce(List<IpAddress> own, int... vnis) {
         if (!guards.isEmpty()) {
             return;
         }
         var policy = AccessPolicy.allowFrom(SERVICE + ":1-65535", SERVICE + "/icmp", "label=a=b", "2001:db8::/32");
         for (int number : vnis) {
-            var vni = new Vni(number);
-            for (IpAddress address : peer) {
-                List<String> services = List.of(address.isIpv4() ? SERVICE : "other");
-                identities =
-                        identities.with(vni, address, Identity.of("warm.1", "warm-up", services, Map.of("a", "c")));
-            }
-            guards.put(vni, own, Map.of(SERVICE, policy), Set::of);
+            guards.put(new Vni(number), own, Map.of(SERVICE, policy), Set::of);
         }
     }
 }

@@ -64,6 +64,8 @@ final class WarmUpServices {
         ServiceTable table = ServiceTable.empty("warm-up");
         for (int vni : vnis) {
             networks.add(vni);
+            rules.identify(WarmUpTraffic.HERE, vni);
+            rules.identify(WarmUpTraffic.THERE, vni);
             Service service = Service.named(new Vni(vni), "warm")
                     .backend(Backend.of("warm.1", "warm-up", backend.toArray(IpAddress[]::new)));
             for (IpAddress vip : VIPS) {
@@ -79,8 +81,8 @@ final class WarmUpServices {
 
     /** Gives access rules to the endpoints in the networks with services. Idempotent. */
     void enforceRules() {
-        rulesHere.enforce(WarmUpTraffic.HERE, WarmUpTraffic.THERE, vnis);
-        rulesThere.enforce(WarmUpTraffic.THERE, WarmUpTraffic.HERE, vnis);
+        rulesHere.enforce(WarmUpTraffic.HERE, vnis);
+        rulesThere.enforce(WarmUpTraffic.THERE, vnis);
     }
 
     /** Returns the load-balancing stage of the simulated sending host. */
@@ -100,6 +102,8 @@ final class WarmUpServices {
      * @param batch a scratch batch, whose contents are overwritten
      */
     void open(PacketBatch batch, long nowNanos) {
+        here.recorder().endPeriod();
+        there.recorder().endPeriod();
         for (int vni : vnis) {
             for (int family = 0; family < VIPS.size(); family++) {
                 IpAddress vip = VIPS.get(family);

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.SecurityAssociations.Inbound;
 import io.dunlin.ipsec.SecurityAssociations.Outbound;
+import io.dunlin.node.FlowFilter;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
@@ -213,7 +214,7 @@ class EncryptedPathsTest {
                 west.device("web"),
                 VNI,
                 west.table,
-                new PacketTrace(new PacketTrace.Lines(1, lines::add, new StandIns()), west.outboundBatch.capacity()),
+                new PacketTrace(new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()), west.outboundBatch.capacity()),
                 0);
         assertThat(lines.getFirst()).endsWith("held back: no security association yet");
     }

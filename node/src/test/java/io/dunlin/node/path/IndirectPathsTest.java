@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.FlowFilter;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.routes.PeerRoute;
 import io.dunlin.node.routes.PeerRoute.Kind;
@@ -246,7 +247,7 @@ class IndirectPathsTest {
         west.send(west.packetTo(east, 10));
         var lines = new ArrayList<String>();
         relay.node.inbound.run(
-                relay.node.table, new PacketTrace(new PacketTrace.Lines(1, lines::add, new StandIns()), 8), 0);
+                relay.node.table, new PacketTrace(new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()), 8), 0);
         assertThat(lines)
                 .containsExactly("#1 underlay 192.0.2.1, 120 B relay header for node 0000000000000003 | relayed");
     }

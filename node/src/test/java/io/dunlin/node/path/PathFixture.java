@@ -9,6 +9,8 @@ import io.dunlin.lb.dns.upstream.Exchange;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.node.RecentFlow;
+import io.dunlin.node.flows.MergedFlows;
 import io.dunlin.node.identity.IdentityTable;
 import io.dunlin.node.names.DnsInterception;
 import io.dunlin.node.names.GatewayDns;
@@ -31,6 +33,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -223,6 +226,12 @@ final class PathFixture implements AutoCloseable {
         return devices.keySet().stream()
                 .mapToInt(device -> arrived(device).size())
                 .sum();
+    }
+
+    List<RecentFlow> recentFlows() {
+        var snapshot =
+                services.recent().snapshot("bench", Map.of(TwoNodes.VNI, "bench"), Instant.EPOCH, now, Instant.EPOCH);
+        return MergedFlows.of(List.of(snapshot), Map.of()).flows();
     }
 
     long count(Counter counter) {

@@ -11,6 +11,8 @@ import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
+import io.dunlin.node.RecentFlow;
+import io.dunlin.node.identity.Identity;
 import io.dunlin.node.routes.NextHop;
 import io.dunlin.node.routes.PeerRoute;
 import io.dunlin.node.routes.RelayLimits;
@@ -35,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -284,6 +287,51 @@ class ZeroAllocationTest {
                     .isOne();
             assertThat(bench.counters.get(DropReason.SERVICE_UNAVAILABLE)).isPositive();
             assertThat(bench.counters.get(DropReason.DEVICE_FULL)).isZero();
+            assertThat(least).isZero();
+        }
+    }
+
+    /** Every packet goes to another port, so rows are created, summed up and freed all the time. */
+    @Test
+    void recordingFlowsAllocatesNothing() {
+        var socket = new RepeatingSocket();
+        for (Transport transport : List.of(
+                GuardedNodes.tcp(80, 1000, Transport.SYN | Transport.ACK),
+                GuardedNodes.tcp(1000, 80, Transport.SYN),
+                GuardedNodes.udp(53, 1000))) {
+            socket.add(datagram(in().carrying(transport).bytes()));
+        }
+        try (var bench = bench(socket, false)) {
+            for (String address : List.of("10.0.0.2", "10.0.0.3")) {
+                bench.identities = bench.identities.with(
+                        new Vni(VNI), IpAddress.parse(address), Identity.of(address, "n", List.of("s"), Map.of()));
+            }
+            List<ByteBuffer> probes = Stream.of(GuardedNodes.tcp(1000, 1, Transport.SYN), GuardedNodes.udp(1000, 1))
+                    .map(transport -> ByteBuffer.wrap(out().carrying(transport).bytes()))
+                    .toList();
+            var into = ByteBuffer.allocate(2048);
+            var port = new AtomicInteger();
+            long least = minAllocation(() -> {
+                for (int i = 0; i < BATCH; i++) {
+                    bench.device("web")
+                            .write(probes.get(i % 2).rewind().putShort(22, (short) port.incrementAndGet()));
+                }
+                long before = allocated();
+                try {
+                    bench.outbound.run(bench.device("web"), VNI, bench.table, null, bench.now += 1_000_000);
+                    bench.inbound.run(bench.table, null, bench.now);
+                } catch (java.io.IOException e) {
+                    throw new AssertionError(e);
+                }
+                long bytes = allocated() - before;
+                while (bench.device("web").read(into.clear()) > 0) {
+                    // drain the endpoint
+                }
+                return bytes;
+            });
+
+            assertThat(bench.recentFlows().stream().mapToLong(RecentFlow::count).sum())
+                    .isGreaterThan(PACKETS);
             assertThat(least).isZero();
         }
     }

@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
@@ -93,8 +94,8 @@ public final class ControlClient implements AutoCloseable {
      * Traces the next {@code packets} packets, and passes one line per packet to {@code lines} as it arrives. Returns
      * after the last packet.
      */
-    public void trace(int packets, Consumer<String> lines) throws IOException {
-        write(RequestCodec.encode(TracePackets.of(packets)));
+    public void trace(int packets, FlowSelection filter, Consumer<String> lines) throws IOException {
+        write(RequestCodec.encode(TracePackets.of(packets, filter)));
         for (StreamReply reply = nextMessage(); reply.end() == null; reply = nextMessage()) {
             lines.accept(String.valueOf(reply.line()));
         }

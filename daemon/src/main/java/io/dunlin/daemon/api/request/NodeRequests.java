@@ -16,6 +16,7 @@ import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.api.reply.StatsReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.reply.StreamReply;
+import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.metrics.TextFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -53,11 +54,17 @@ public final class NodeRequests {
      *
      * @param packets the number of packets to trace: a JSON number, or a string if it comes from an HTTP query
      *     parameter
+     * @param endpoint a filter, like the other two; see {@link FlowRequests.ListFlows}
      */
     @Operation(name = "trace", kind = STREAM, lenient = true)
-    public record TracePackets(@Nullable JsonNode packets) implements Request<StreamReply> {
-        public static TracePackets of(int packets) {
-            return new TracePackets(IntNode.valueOf(packets));
+    public record TracePackets(
+            @Nullable JsonNode packets,
+            @Nullable String endpoint,
+            @Nullable String service,
+            @Nullable String verdict)
+            implements Request<StreamReply> {
+        public static TracePackets of(int packets, FlowSelection filter) {
+            return new TracePackets(IntNode.valueOf(packets), filter.endpoint(), filter.service(), filter.verdict());
         }
     }
 

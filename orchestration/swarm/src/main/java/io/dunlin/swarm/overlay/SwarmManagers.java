@@ -127,6 +127,17 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
+    public boolean isManager(String node) {
+        return membership
+                .assignments()
+                .flatMap(assignments -> assignments
+                        .roster()
+                        .flatMap(roster -> roster.find(node))
+                        .filter(entry -> assignments.view().managers().contains(entry.id())))
+                .isPresent();
+    }
+
+    @Override
     public PeerAuthenticator authenticator() {
         return new SwarmAuthenticator(membership, host.random());
     }

@@ -1,0 +1,79 @@
+package io.dunlin.daemon.api.reply;
+
+import io.dunlin.node.FlowFilter;
+import io.dunlin.node.FlowReport;
+import io.dunlin.node.RecentFlow;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The JSON form of a {@link FlowReport}. Times are in ISO 8601 format. */
+public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, List<String> warnings, String since) {
+    /**
+     * The JSON form of a {@link RecentFlow}.
+     *
+     * @param dropReason the name of the counter, such as {@code unknown-destination}, or an empty string
+     */
+    public record Flow(
+            String node,
+            String network,
+            Party caller,
+            Party target,
+            String protocol,
+            int port,
+            String verdict,
+            String dropReason,
+            long count,
+            boolean answered,
+            boolean scan,
+            String first,
+            String last) {
+        static Flow of(RecentFlow flow) {
+            return new Flow(
+                    flow.node(),
+                    flow.network(),
+                    Party.of(flow.caller()),
+                    Party.of(flow.target()),
+                    protocolOf(flow),
+                    flow.port(),
+                    flow.verdict().text(),
+                    flow.dropReason()
+                            .map(reason -> reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                            .orElse(""),
+                    flow.count(),
+                    flow.isAnswered(),
+                    flow.isScan(),
+                    flow.first().toString(),
+                    flow.last().toString());
+        }
+    }
+
+    /** The JSON form of a {@link RecentFlow.Party}. */
+    public record Party(String endpoint, String node, List<String> services, String address) {
+        static Party of(RecentFlow.Party party) {
+            return new Party(
+                    party.endpoint(),
+                    party.node(),
+                    party.services(),
+                    party.address().toString());
+        }
+    }
+
+    public static FlowsReply of(FlowReport report, FlowFilter filter) {
+        return new FlowsReply(
+                report.flows().stream().filter(filter::matches).map(Flow::of).toList(),
+                report.missingNodes(),
+                report.warnings(),
+                report.since().toString());
+    }
+
+    /** Returns {@code tcp}, {@code udp} or {@code sctp}. */
+    public static String protocolOf(RecentFlow flow) {
+        return switch (flow.protocol()) {
+            case IpProtocol.TCP -> "tcp";
+            case IpProtocol.UDP -> "udp";
+            default -> "sctp";
+        };
+    }
+}

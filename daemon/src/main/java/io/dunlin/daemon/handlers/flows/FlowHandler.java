@@ -1,0 +1,37 @@
+package io.dunlin.daemon.handlers.flows;
+
+import io.dunlin.daemon.api.reply.FlowsReply;
+import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
+import io.dunlin.daemon.api.spec.FlowSelection;
+import io.dunlin.node.FlowFilter;
+import io.dunlin.node.FlowReport;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.overlay.input.BadInput;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Handles the control API requests for recent flows. */
+public record FlowHandler(OverlayNode node) {
+    /** The time that other nodes have to answer. It is well below the timeouts of commands and of the web UI. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    public FlowsReply list(ListFlows request) throws IOException {
+        FlowFilter filter = new FlowSelection(request.endpoint(), request.service(), request.verdict()).toFilter();
+        FlowReport report = switch (request.scope()) {
+            case null -> node.flows().local();
+            case "node" -> node.flows().local();
+            case "cluster" -> collect();
+            case String other -> throw new BadInput("unknown scope \"" + other + "\": expected node or cluster");
+        };
+        return FlowsReply.of(report, filter);
+    }
+
+    private FlowReport collect() throws IOException {
+        try {
+            return node.flows().cluster(TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the node is stopping", e);
+        }
+    }
+}
