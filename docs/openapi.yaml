@@ -69,6 +69,12 @@ paths:
       responses:
         '200': {description: The flows, content: {application/json: {schema: {$ref: '#/components/schemas/Flows'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /service-map:
+    get:
+      summary: "Returns the calls between the cluster's services, and the access rules that would admit them"
+      responses:
+        '200': {description: The map, content: {application/json: {schema: {$ref: '#/components/schemas/ServiceMap'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /capture:
     post:
       summary: "Streams the packets of a network's local endpoints as pcapng, until the client closes or half-closes the connection"
@@ -822,6 +828,42 @@ components:
         node: {type: string}
         services: {type: array, items: {type: string}}
         address: {type: string, description: The address in the latest call}
+    ServiceMap:
+      type: object
+      properties:
+        services: {type: array, items: {$ref: '#/components/schemas/MappedService'}}
+        calls: {type: array, items: {$ref: '#/components/schemas/MappedCall'}}
+        warnings: {type: array, items: {type: string}, description: The reasons why calls may be missing}
+        since: {type: string, format: date-time}
+        nodes: {type: integer, description: The number of nodes in the cluster}
+    MappedService:
+      type: object
+      properties:
+        network: {type: string}
+        name: {type: string}
+        rules: {type: array, items: {type: string}}
+        mode: {type: string, enum: [open, enforce, audit]}
+        state: {type: string, enum: [idle, serving, refusing-some, refusing-all]}
+        command: {type: string, description: "The command that makes the rules admit the calls seen, or empty"}
+        notes: {type: array, items: {type: string}, description: What to know before running the command}
+    MappedCall:
+      type: object
+      properties:
+        from: {$ref: '#/components/schemas/MappedParty'}
+        to: {$ref: '#/components/schemas/MappedParty'}
+        protocol: {type: string, enum: [tcp, udp, sctp]}
+        port: {type: integer, description: 0 for a scan}
+        verdict: {type: string, description: "That of the latest call, or no-answer if nothing accepted its TCP connection"}
+        refused: {type: boolean, description: Whether the latest call was refused}
+        passedCalls: {type: integer}
+        refusedCalls: {type: integer}
+        last: {type: string, format: date-time}
+    MappedParty:
+      type: object
+      properties:
+        network: {type: string}
+        kind: {type: string, enum: [service, endpoint, outside, unknown]}
+        name: {type: string}
     Whois:
       type: object
       properties:

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -41,6 +42,7 @@ final class Browser {
                 "mkdir " + profile + "; TMPDIR=" + profile
                         + " exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --no-first-run --disable-sync"
                         + " --disable-background-networking --disable-component-update --remote-debugging-pipe"
+                        + " --hide-scrollbars"
                         + " --user-data-dir=" + profile + " --window-size=" + width + "," + height
                         + " 3<&0 4>&1 >/dev/null 2>&1");
         this.answers = process.getInputStream();
@@ -68,6 +70,25 @@ final class Browser {
                         .put("expression", "Promise.resolve(" + expression + ").then(String)")
                         .put("awaitPromise", true));
         return answer.path("result").path("value").asText();
+    }
+
+    /** Changes the size of the page, which unlike that of the window can be as small as a phone's. */
+    void resize(int width, int height) {
+        ObjectNode size = JSON.createObjectNode().put("width", width).put("height", height);
+        call(
+                session,
+                "Emulation.setDeviceMetricsOverride",
+                size.put("deviceScaleFactor", 1).put("mobile", false));
+    }
+
+    /** Saves a PNG image of an element. */
+    void screenshot(String selector, Path file) throws IOException {
+        String box = evaluate("(({x, y, width, height}) => JSON.stringify({x, y: y + scrollY, width, height, scale: 1}))"
+                + "(document.querySelector('" + selector + "').getBoundingClientRect())");
+        ObjectNode options = JSON.createObjectNode().put("captureBeyondViewport", true);
+        options.set("clip", JSON.readTree(box));
+        Files.write(
+                file, call(session, "Page.captureScreenshot", options).path("data").binaryValue());
     }
 
     private JsonNode call(String session, String method, ObjectNode parameters) {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +93,38 @@ class PageNamespaceTest {
                     .orFail();
             await(() -> browser.evaluate("document.getElementById('health').textContent")
                     .equals("The node is not responding"));
+        }
+    }
+
+    @Test
+    void showsEveryProblem(@TempDir Path directory) throws IOException {
+        String endpoints = IntStream.range(2, 14)
+                .mapToObj(i -> "{name: e" + i + ", addresses: [10.0.0." + i + "], namespace: /run/netns/absent" + i + "}")
+                .collect(Collectors.joining(", "));
+        Path file = Files.writeString(
+                directory.resolve("node.yaml"), """
+                node: host1
+                dataPath: {address: 203.0.113.1}
+                control: %s
+                ui: 127.0.0.1:8642
+                names: {upstream: []}
+                networks: [{name: backend, vni: 4096, subnets: [10.0.0.0/24], endpoints: [%s]}]
+                """.formatted(directory.resolve("control.sock"), endpoints));
+        try (var lab = new NamespaceLab(1500)) {
+            lab.host("h1", "203.0.113.1/24");
+            lab.start(
+                    "h1", OwnProgram.command("run", "--config", file.toString()).toArray(String[]::new));
+            await(() -> lab.run("h1", "curl", "-s", "http://localhost:8642/v1/status")
+                    .output()
+                    .contains("absent13"));
+            var browser = new Browser(lab, "h1", directory.resolve("profile"), 1280, 900, "http://127.0.0.1:8642/");
+
+            awaitText(browser, "#all-problems", "Show all 12 problems");
+            browser.evaluate("document.getElementById('all-problems').click()");
+
+            assertThat(browser.evaluate("(list => [list.children.length, list.scrollHeight - list.clientHeight])"
+                            + "(document.getElementById('attention'))"))
+                    .isEqualTo("12,0");
         }
     }
 

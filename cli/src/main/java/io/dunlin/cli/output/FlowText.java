@@ -3,9 +3,11 @@ package io.dunlin.cli.output;
 import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.FlowsReply.Flow;
 import io.dunlin.daemon.api.reply.FlowsReply.Party;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.node.FlowVerdict;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Formats recent flows. */
@@ -24,11 +26,31 @@ public final class FlowText {
                     (flow.port() == 0 ? "many" : String.valueOf(flow.port())) + "/" + flow.protocol(),
                     verdict(flow),
                     String.valueOf(flow.count()),
-                    TaskText.ago(
-                            Duration.between(Instant.parse(flow.last()), now).toMillis()),
+                    ago(flow.last(), now),
                     flow.node());
         }
         return table.lines("");
+    }
+
+    /** Returns the suggested commands as a shell script, in which everything else is a comment. */
+    public static List<String> suggestions(ServiceMapReply map, Instant now) {
+        var lines = new ArrayList<String>();
+        lines.add("# Recording started " + ago(map.since(), now) + ". Ping and multicast are not recorded.");
+        map.warnings().forEach(warning -> lines.add("# Incomplete: " + warning));
+        for (ServiceMapReply.Service service : map.services()) {
+            String title = "# " + service.network() + "/" + service.name();
+            lines.add("");
+            lines.add(service.command().isEmpty() ? title + ": no rules to suggest" : title);
+            service.notes().forEach(note -> lines.add("# " + note));
+            if (!service.command().isEmpty()) {
+                lines.add(service.command());
+            }
+        }
+        return lines;
+    }
+
+    private static String ago(String time, Instant now) {
+        return TaskText.ago(Duration.between(Instant.parse(time), now).toMillis());
     }
 
     private static String name(Party party) {

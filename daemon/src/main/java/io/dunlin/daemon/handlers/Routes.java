@@ -11,6 +11,7 @@ import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.FlowRequests.GetServiceMap;
 import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.request.LogRequests.GetLogPage;
 import io.dunlin.daemon.api.request.LogRequests.ListLogSources;
@@ -142,8 +143,9 @@ public final class Routes {
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
-            var flows = new FlowHandler(node);
+            var flows = new FlowHandler(node, plane);
             routes.add(Route.of(ListFlows.class, flows::list));
+            routes.add(Route.of(GetServiceMap.class, _ -> flows.map()).rejectingConflicts());
             routes.add(Route.streaming(CapturePackets.class, new CaptureHandler(node, networks)::capture)
                     .rejectingConflicts());
             routes.addAll(networkResources(plane, networks, services));

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
+import io.dunlin.daemon.api.request.FlowRequests.GetServiceMap;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.request.Request;
@@ -19,11 +21,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the read-only web UI for {@code run --ui}: a node status page, and the {@code status}, {@code stats} and swarm data
- * that the page displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
+ * Serves the read-only web UI for {@code run --ui}: a node status page, and the {@code status}, {@code stats}, swarm and
+ * service map data that the page displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
  * from reading it.
  */
 public final class PageSite implements WebServer.Site {
@@ -36,6 +37,8 @@ public final class PageSite implements WebServer.Site {
             "model.js",
             "swarm.js",
             "map.js",
+            "services.js",
+            "graph.js",
             "layout.js",
             "lists.js",
             "chart.js",
@@ -65,8 +68,12 @@ public final class PageSite implements WebServer.Site {
             "Cache-Control",
             "no-store");
 
-    /** How long an overview of the swarm is reused, so that the managers' load does not grow with the number of viewers. */
     private static final Duration OVERVIEW_LIFETIME = Duration.ofSeconds(1);
+
+    /** A service map takes a query to every node, so it lasts longer in a larger cluster. */
+    private static final Duration MAP_LIFETIME = Duration.ofSeconds(2);
+
+    private static final Duration MAP_LIFETIME_PER_NODE = Duration.ofMillis(50);
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -74,10 +81,8 @@ public final class PageSite implements WebServer.Site {
     private final ControlSocket controlSocket;
     private final Supplier<Optional<SwarmControl>> swarm;
     private final Map<String, HttpResponse> files = new HashMap<>();
-
-    // Guarded by this.
-    private @Nullable HttpResponse overview;
-    private long overviewNanos;
+    private final SharedResponse overview = new SharedResponse(this::overview);
+    private final SharedResponse serviceMap = new SharedResponse(this::serviceMap);
 
     private PageSite(HostCheck host, ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm)
             throws IOException {
@@ -118,23 +123,29 @@ public final class PageSite implements WebServer.Site {
         }
         Request<?> query = QUERIES.get(request.path());
         if (query != null) {
-            return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(controlSocket.query(query)))
-                    .with(SECURITY_HEADERS);
+            return json(controlSocket.query(query));
         }
         if (request.path().equals("/v1/overview")) {
-            return overview();
+            return overview.get();
+        }
+        if (request.path().equals("/v1/service-map")) {
+            return serviceMap.get();
         }
         HttpResponse file = files.get(request.path());
         return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "page not found") : file.with(SECURITY_HEADERS);
     }
 
-    private synchronized HttpResponse overview() throws IOException {
-        if (overview == null || System.nanoTime() - overviewNanos > OVERVIEW_LIFETIME.toNanos()) {
-            SwarmOverview current = swarm.get().map(SwarmOverview::of).orElse(SwarmOverview.NONE);
-            overview = HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(current))
-                    .with(SECURITY_HEADERS);
-            overviewNanos = System.nanoTime();
-        }
-        return overview;
+    private SharedResponse.Fresh overview() throws IOException {
+        SwarmOverview current = swarm.get().map(SwarmOverview::of).orElse(SwarmOverview.NONE);
+        return new SharedResponse.Fresh(json(current), OVERVIEW_LIFETIME);
+    }
+
+    private SharedResponse.Fresh serviceMap() throws IOException {
+        ServiceMapReply map = controlSocket.query(new GetServiceMap());
+        return new SharedResponse.Fresh(json(map), MAP_LIFETIME.plus(MAP_LIFETIME_PER_NODE.multipliedBy(map.nodes())));
+    }
+
+    private static HttpResponse json(Object value) throws IOException {
+        return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(value)).with(SECURITY_HEADERS);
     }
 }

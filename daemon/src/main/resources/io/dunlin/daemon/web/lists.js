@@ -2,7 +2,7 @@
 
 import {html, reconcile, set, write} from './dom.js';
 import {matches, NO_SWARM} from './model.js';
-import {ago, bits, compare, counted, integer, milliseconds, pathText, shortImage} from './text.js';
+import {accessText, ago, bits, compare, counted, integer, milliseconds, pathText, portText, shortImage, verdictText} from './text.js';
 
 /** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
 const MAX_ROWS = 500;
@@ -32,7 +32,21 @@ const LISTS = [
       column('Address', '1fr', row => row.vips.join(', ') || row.mode),
       column('Ports', '1fr', row => row.ports.join(', ') || 'all', {when: swarm => !onManager(swarm)}),
       column('Backends', '1.4fr', row => row.backends ? `${row.healthy} of ${row.backends.length} healthy` : '', {by: row => row.healthy, state: row => serviceState(row)}),
+      column('Access', '2.1fr', row => row.callers ? accessText(row.callers) : '', {state: row => row.callers?.state ?? ''}),
       column('Connections', '90px', row => row.backends ? integer(row.connections) : '', {by: row => row.connections, isNumber: true}),
+    ],
+  },
+  {
+    id: 'calls', title: 'Calls', items: now => now.calls, key: row => JSON.stringify([row.from, row.to, row.protocol, row.port]),
+    columns: [
+      column('Caller', '1.3fr', row => row.from.name),
+      column('Target', '1.3fr', row => row.to.name),
+      column('Network', '1fr', row => row.to.network),
+      column('Port', '1fr', portText),
+      column('Latest verdict', '1.2fr', verdictText, {state: row => row.level}),
+      column('Latest call', '1fr', row => ago(row.last), {by: row => -Date.parse(row.last)}),
+      column('Passed', '90px', row => integer(row.passedCalls), {by: row => row.passedCalls, isNumber: true}),
+      column('Refused', '90px', row => integer(row.refusedCalls), {by: row => row.refusedCalls, isNumber: true}),
     ],
   },
   {
@@ -92,6 +106,9 @@ const LISTS = [
 ];
 
 function serviceState(service) {
+  if (service.callers?.state === 'refusing-all') {
+    return 'unhealthy';
+  }
   return !service.backends?.length ? 'unknown' : service.healthy === 0 ? 'unhealthy' : service.healthy < service.backends.length ? 'draining' : 'healthy';
 }
 

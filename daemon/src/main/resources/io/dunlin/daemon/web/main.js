@@ -4,7 +4,8 @@ import {drawTraffic} from './chart.js';
 import {html, reconcile, set, write} from './dom.js';
 import {drawLists} from './lists.js';
 import {drawMap} from './map.js';
-import {model, NO_SWARM} from './model.js';
+import {model, NO_CALLS, NO_SWARM} from './model.js';
+import {drawServiceMap} from './services.js';
 import {drawSwarm} from './swarm.js';
 import {counted, perSecond, kebabCase, integer, reachabilityText} from './text.js';
 
@@ -14,10 +15,15 @@ const POLL_INTERVAL = 1000;
 const REQUEST_TIMEOUT = 10_000;
 const MAX_DROP_REASONS = 8;
 
+/** The number of problems that are listed until the user asks for all. */
+const MAX_PROBLEMS = 10;
+
 const at = id => document.getElementById(id);
 const search = at('search');
 let now = null;
 let overview = NO_SWARM;
+let serviceMap = NO_CALLS;
+let showsAllProblems = false;
 
 async function get(resource) {
   const response = await fetch('v1/' + resource, {signal: AbortSignal.timeout(REQUEST_TIMEOUT)});
@@ -30,7 +36,7 @@ async function get(resource) {
 async function refresh() {
   try {
     const [status, stats] = await Promise.all([get('status'), get('stats')]);
-    now = model(status, stats, overview, now, performance.now());
+    now = model(status, stats, overview, serviceMap, now, performance.now());
     drawTraffic(now.rates);
     draw();
   } catch (error) {
@@ -49,6 +55,15 @@ async function refreshOverview() {
   }
 }
 
+/** Polled on its own too, because it waits for the other nodes. */
+async function refreshServiceMap() {
+  try {
+    serviceMap = await get('service-map');
+  } catch (error) {
+    serviceMap = {...NO_CALLS, warnings: [`the calls are unavailable (${error.message})`]};
+  }
+}
+
 function draw() {
   if (!now) {
     return;
@@ -61,6 +76,7 @@ function draw() {
   drawLegend();
   drawDrops();
   drawMap(now, search.value, choose);
+  drawServiceMap(now, search.value, choose);
   drawLists(now, search.value);
   write(at('about'), 'Data path: ' + now.socket);
 }
@@ -71,7 +87,9 @@ function drawHealth() {
   set(at('health'), 'class', 'health ' + (isBad ? 'bad' : problems.length ? 'poor' : 'good'));
   write(at('health'), problems.length ? counted(problems.length, 'problem needs', 'problems need') + ' attention' : 'Healthy');
   const items = problems.length ? problems : [{level: 'good', what: 'No problems', why: `${counted(now.hosts.length, 'node')} and ${counted(now.endpoints.length, 'endpoint')} are up`}];
-  reconcile(at('attention'), items, item => item.what + item.why, () => html('li', {}, html('strong'), html('span')), (element, item) => {
+  at('all-problems').hidden = showsAllProblems || items.length <= MAX_PROBLEMS;
+  write(at('all-problems'), `Show all ${integer(items.length)} problems`);
+  reconcile(at('attention'), showsAllProblems ? items : items.slice(0, MAX_PROBLEMS), item => item.what + item.why, () => html('li', {}, html('strong'), html('span')), (element, item) => {
     set(element, 'class', item.level);
     write(element.children[0], item.what);
     write(element.children[1], item.why);
@@ -110,6 +128,11 @@ function choose(name) {
 }
 
 search.addEventListener('input', draw);
+window.addEventListener('resize', draw);
+at('all-problems').addEventListener('click', () => {
+  showsAllProblems = true;
+  draw();
+});
 document.addEventListener('keydown', event => {
   if (event.key === '/' && document.activeElement !== search) {
     event.preventDefault();
@@ -156,4 +179,5 @@ async function poll(action) {
   setTimeout(poll, POLL_INTERVAL, action);
 }
 poll(refreshOverview);
+poll(refreshServiceMap);
 poll(refresh);

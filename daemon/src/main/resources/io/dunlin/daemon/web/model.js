@@ -1,9 +1,12 @@
-// Builds the view model from the "status", "stats" and "overview" responses. This module does not touch the DOM.
+// Builds the view model from the "status", "stats", "overview" and "service-map" responses. This module does not touch the DOM.
 
 const COLORS = 8;
 
 /** The "overview" response of a node that is not in a swarm. */
 export const NO_SWARM = {role: 'none', error: '', nodes: [], services: [], errors: [], unexamined: 0};
+
+/** The "service-map" response until one has arrived. */
+export const NO_CALLS = {services: [], calls: [], warnings: [], since: ''};
 
 const UPDATE_TEXT = {
   updating: 'updating', paused: 'paused', completed: '',
@@ -16,10 +19,11 @@ const UPDATE_TEXT = {
  * @param status the "status" response
  * @param stats the "stats" response
  * @param overview the "overview" response, which describes the swarm
+ * @param serviceMap the "service-map" response
  * @param before the previous result of this function, or null on the first call
  * @param now the monotonic time, in milliseconds
  */
-export function model(status, stats, overview, before, now) {
+export function model(status, stats, overview, serviceMap, before, now) {
   const backends = backendStates(status.services);
   const traffic = workloads(stats);
   const networks = status.networks.map((network, i) => ({
@@ -50,18 +54,21 @@ export function model(status, stats, overview, before, now) {
     endpoints,
     swarm: {...overview, isComplete: overview.nodes.length > 0},
     hosts: hosts(status, endpoints, overview.nodes),
-    services: services(status, overview, networks),
+    services: services(status, overview, serviceMap, networks),
+    serviceMap,
+    calls: serviceMap.calls.map(call => ({...call, level: callLevel(call)})),
     drops: stats.drops,
     totals: totals(networks, stats),
     socket: stats.socket,
   };
   result.rates = rates(result, before);
-  result.problems = problems(status);
+  result.problems = problems(status, serviceMap);
   return result;
 }
 
 /** Merges the services in this node's networks with those that the swarm reports. Either side may lack a service. */
-function services(status, overview, networks) {
+function services(status, overview, serviceMap, networks) {
+  const callers = new Map(serviceMap.services.map(service => [service.network + '/' + service.name, service]));
   const all = new Map();
   for (const service of [...status.services, ...overview.services]) {
     const key = service.network + '/' + service.name;
@@ -70,12 +77,17 @@ function services(status, overview, networks) {
   return [...all.values()].map(service => ({
     backends: null, ports: [], mode: '', image: '', published: '', replicas: null, update: null,
     ...service,
+    callers: callers.get(service.key),
     color: networks.find(network => network.name === service.network)?.color ?? 'none',
     healthy: service.backends?.filter(backend => backend.state === 'healthy').length ?? 0,
     connections: service.backends?.reduce((sum, backend) => sum + backend.flows, 0) ?? 0,
     updateText: UPDATE_TEXT[service.update?.state] ?? '',
     isUpdating: Boolean(service.replicas && service.update && !service.update.state.endsWith('completed')),
   }));
+}
+
+function callLevel({refused, verdict, port}) {
+  return refused ? 'refused' : port === 0 || verdict === 'audited' || verdict === 'no-answer' ? 'doubtful' : 'passed';
 }
 
 function backendStates(services) {
@@ -148,10 +160,13 @@ function rates(now, before) {
   };
 }
 
-/** Returns the problems that the node reports, most severe first. */
-function problems(status) {
+/** Returns the problems that the node reports, and the services that refuse all their callers, most severe first. */
+function problems(status, serviceMap) {
+  const refusing = serviceMap.services.filter(service => service.state === 'refusing-all')
+    .map(service => ({level: 'bad', what: `service ${service.network}/${service.name}`, why: 'it refuses all its callers: see the service map'}));
   return status.problems
     .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
+    .concat(refusing)
     .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
 }
 

@@ -70,3 +70,19 @@ export function ago(time, now = Date.now()) {
   const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
   return seconds < 90 ? seconds + ' s ago' : seconds < 5400 ? Math.round(seconds / 60) + ' min ago' : Math.round(seconds / 3600) + ' h ago';
 }
+
+/** Describes the port of a call on the service map. */
+export function portText({port, protocol}) {
+  return port === 0 ? 'port scan' : `${port}/${protocol}`;
+}
+
+/** Returns the verdict of a call in words, such as "no backend". */
+export function verdictText({verdict}) {
+  return verdict.replaceAll('-', ' ');
+}
+
+/** Describes whether a service of the service map refuses callers, or else its rules. */
+export function accessText({state, mode, rules}) {
+  const ruleText = rules.length ? counted(rules.length, 'rule') + (mode === 'audit' ? ', audit' : '') : 'no rules';
+  return {'refusing-all': 'refuses all callers', 'refusing-some': 'refuses some callers'}[state] ?? ruleText;
+}

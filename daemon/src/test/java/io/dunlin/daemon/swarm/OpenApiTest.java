@@ -20,6 +20,7 @@ import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.api.reply.ServiceAccess;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
@@ -207,6 +208,10 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Flows", FlowsReply.class),
                         Map.entry("Flow", FlowsReply.Flow.class),
                         Map.entry("FlowParty", FlowsReply.Party.class),
+                        Map.entry("ServiceMap", ServiceMapReply.class),
+                        Map.entry("MappedService", ServiceMapReply.Service.class),
+                        Map.entry("MappedCall", ServiceMapReply.Call.class),
+                        Map.entry("MappedParty", ServiceMapReply.Party.class),
                         Map.entry("Whois", WhoisReply.class),
                         Map.entry("Caller", WhoisReply.Endpoint.class),
                         Map.entry("Health", ServicesReply.Health.class),

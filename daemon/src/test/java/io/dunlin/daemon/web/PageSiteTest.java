@@ -44,7 +44,7 @@ class PageSiteTest extends NodeUnderControl {
 
     @Test
     void allowsOnlyItsOwnScriptsAndNoCrossOriginReads() throws IOException {
-        for (String path : List.of("/", "/main.js", "/v1/status", "/v1/overview")) {
+        for (String path : List.of("/", "/main.js", "/v1/status", "/v1/overview", "/v1/service-map")) {
             assertThat(get(path, "localhost:8642"))
                     .as(path)
                     .startsWith("HTTP/1.1 200 OK")
@@ -66,7 +66,7 @@ class PageSiteTest extends NodeUnderControl {
     void servesOnlyThePageAndItsResources() throws IOException {
         assertThat(get("/v1/stats", "localhost")).contains("\"counters\":{");
         for (String path :
-                List.of("/v1/reveal", "/v1/keys", "/../PageSite.class", "/package-info.class", "//", "/v1/")) {
+                List.of("/v1/reveal", "/v1/keys", "/v1/flows", "/../PageSite.class", "/package-info.class", "//", "/v1/")) {
             assertThat(get(path, "localhost")).as(path).startsWith("HTTP/1.1 404 ");
         }
     }

@@ -3,6 +3,7 @@ package io.dunlin.daemon.api.request;
 import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
 
 import io.dunlin.daemon.api.reply.FlowsReply;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
 import org.jspecify.annotations.Nullable;
 
 /** The control API requests that show who has recently called whom. */
@@ -21,4 +22,8 @@ public final class FlowRequests {
             @Nullable String service,
             @Nullable String verdict)
             implements Request<FlowsReply> {}
+
+    /** Returns the calls between the cluster's services, and the access rules that would admit them. */
+    @Operation(name = "service-map", kind = QUERY)
+    public record GetServiceMap() implements Request<ServiceMapReply> {}
 }

@@ -1,17 +1,20 @@
 package io.dunlin.daemon.handlers.flows;
 
 import io.dunlin.daemon.api.reply.FlowsReply;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.spec.FlowSelection;
+import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.node.FlowFilter;
 import io.dunlin.node.FlowReport;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 
 /** Handles the control API requests for recent flows. */
-public record FlowHandler(OverlayNode node) {
+public record FlowHandler(OverlayNode node, ControlPlane plane) {
     /** The time that other nodes have to answer. It is well below the timeouts of commands and of the web UI. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -24,6 +27,10 @@ public record FlowHandler(OverlayNode node) {
             case String other -> throw new BadInput("unknown scope \"" + other + "\": expected node or cluster");
         };
         return FlowsReply.of(report, filter);
+    }
+
+    public ServiceMapReply map() throws IOException {
+        return ServiceMap.of(collect(), plane.services(), node.peers().all().size() + 1, Instant.now());
     }
 
     private FlowReport collect() throws IOException {

@@ -1,4 +1,4 @@
-/** Handles the control API requests for recent flows. */
+/** Handles the control API requests for recent flows, and derives the service map and access rules from them. */
 @NullMarked
 package io.dunlin.daemon.handlers.flows;
 

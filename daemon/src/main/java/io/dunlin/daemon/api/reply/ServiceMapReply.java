@@ -1,0 +1,55 @@
+package io.dunlin.daemon.api.reply;
+
+import java.util.List;
+
+/**
+ * The cluster's recent flows, summed up by service. It has no addresses of clients, because the web UI shows it.
+ *
+ * @param calls the calls, most recent first
+ * @param warnings the reasons why calls may be missing
+ * @param since the time since which all reporting nodes have been recording, in ISO 8601 format
+ * @param nodes the number of nodes in the cluster
+ */
+public record ServiceMapReply(List<Service> services, List<Call> calls, List<String> warnings, String since, int nodes) {
+    /**
+     * A service and its access rules.
+     *
+     * @param mode {@code open}, {@code enforce} or {@code audit}
+     * @param state {@code idle}, {@code serving}, {@code refusing-some} or {@code refusing-all}
+     * @param command the command that makes the rules admit the calls seen, or an empty string if none is needed
+     * @param notes what to know before running the command
+     */
+    public record Service(
+            String network,
+            String name,
+            List<String> rules,
+            String mode,
+            String state,
+            String command,
+            List<String> notes) {}
+
+    /**
+     * One side of a call.
+     *
+     * @param kind {@code service}, {@code endpoint}, {@code outside}, or {@code unknown} for unassigned addresses
+     */
+    public record Party(String network, String kind, String name) {}
+
+    /**
+     * The calls between two parties on one port.
+     *
+     * @param port the port, or 0 for a scan
+     * @param verdict the verdict of the latest call, or {@code no-answer} if nothing accepted its TCP connection
+     * @param refused whether the latest call was refused
+     */
+    public record Call(
+            Party from,
+            Party to,
+            String protocol,
+            int port,
+            String verdict,
+            boolean refused,
+            long passedCalls,
+            long refusedCalls,
+            String last) {}
+}

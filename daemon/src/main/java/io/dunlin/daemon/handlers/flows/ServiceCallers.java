@@ -1,0 +1,178 @@
+package io.dunlin.daemon.handlers.flows;
+
+import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServiceAccess;
+import io.dunlin.daemon.api.reply.ServiceMapReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
+import io.dunlin.node.FlowVerdict;
+import io.dunlin.node.RecentFlow;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Compares the calls to one service with its rules: whether it refuses its callers, and which rules would admit them.
+ * Existing rules are only added to, because they may serve callers that have not been seen.
+ */
+final class ServiceCallers {
+    /** How long a refusal counts against a service. An admitted call counts forever, because it may still be open. */
+    private static final Duration RECENT = Duration.ofMinutes(5);
+
+    private static final int MAX_NAMES = 10;
+    private static final String OUTSIDE = "outside";
+
+    private final ServicesReply.Service service;
+    private final List<RecentFlow> flows;
+    private final List<AccessRule> rules;
+    private final String mode;
+
+    /** Takes the flows to the service, most recent first. */
+    ServiceCallers(ServicesReply.Service service, List<RecentFlow> flows) {
+        ServiceAccess access = service.access();
+        this.service = service;
+        this.flows = flows;
+        this.rules = access == null
+                ? List.of()
+                : access.allowFrom().stream().map(AccessRule::parse).toList();
+        this.mode = access == null ? "open" : access.mode();
+    }
+
+    /**
+     * Returns the state of the service and the suggested command.
+     *
+     * @param isComplete whether the flows have no known gaps
+     */
+    ServiceMapReply.Service describe(boolean isComplete, Instant now) {
+        List<RecentFlow> unadmitted = latest(ServiceCallers::needsRule).stream()
+                .filter(flow -> !isAdmitted(flow))
+                .toList();
+        List<String> missing = unadmitted.stream()
+                .flatMap(flow -> flow.rule().stream())
+                .map(AccessRule::toString)
+                .sorted()
+                .toList();
+        var notes = new ArrayList<String>();
+        String command = "";
+        if (rules.size() + missing.size() > AccessPolicy.MAX_RULES) {
+            notes.add("The calls seen need more than " + AccessPolicy.MAX_RULES + " rules: use labels or port ranges.");
+        } else if (!missing.isEmpty() && LegalName.isLegal(service.name()) && LegalName.isLegal(service.network())) {
+            // Legal names, and rules made of them, need no quoting in a shell.
+            command = "overlay-node service update " + service.name() + " --network " + service.network()
+                    + (rules.isEmpty() ? " --allow-from " : " --allow-from-add ") + String.join(",", missing);
+            addCautions(notes, unadmitted, isComplete);
+        }
+        note(notes, "Left out, because rules do not trust their names: ", unadmitted, flow -> flow.rule()
+                .isEmpty());
+        note(notes, "Left out: the port scans of ", flows, RecentFlow::isScan);
+        return new ServiceMapReply.Service(
+                service.network(),
+                service.name(),
+                rules.stream().map(AccessRule::toString).toList(),
+                mode,
+                state(now),
+                command,
+                notes);
+    }
+
+    private void addCautions(List<String> notes, List<RecentFlow> unadmitted, boolean isComplete) {
+        if (!rules.isEmpty()) {
+            note(notes, "Check that these callers should have access: ", unadmitted, flow -> flow.rule()
+                    .isPresent());
+            return;
+        }
+        if (!isComplete) {
+            notes.add("Calls may be missing, so these rules may refuse real callers: add --allow-mode audit at first.");
+        }
+        PublishedPorts published = service.endpoint();
+        if (published != null
+                && !published.format().isEmpty()
+                && unadmitted.stream().noneMatch(flow -> nameOf(flow).equals(OUTSIDE))) {
+            notes.add("No client of a published port has been seen, so these rules close the published ports.");
+        }
+    }
+
+    private static void note(List<String> notes, String text, List<RecentFlow> from, Predicate<RecentFlow> filter) {
+        List<String> names = from.stream()
+                .filter(filter)
+                .map(ServiceCallers::nameOf)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!names.isEmpty()) {
+            notes.add(text
+                    + String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))
+                    + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more." : "."));
+        }
+    }
+
+    private static String nameOf(RecentFlow flow) {
+        RecentFlow.Party caller = flow.caller();
+        return caller.endpoint().isEmpty()
+                ? OUTSIDE
+                : caller.services().stream().findFirst().orElse(caller.endpoint());
+    }
+
+    /** Returns the latest matching flow of each caller and port, without scans. */
+    private List<RecentFlow> latest(Predicate<RecentFlow> filter) {
+        var seen = new HashSet<Object>();
+        Function<RecentFlow, Object> key = flow ->
+                flow.rule().<Object>map(rule -> rule).orElseGet(() -> List.of(nameOf(flow), flow.protocol(), flow.port()));
+        return flows.stream()
+                .filter(flow -> !flow.isScan() && filter.test(flow) && seen.add(key.apply(flow)))
+                .toList();
+    }
+
+    private static boolean needsRule(RecentFlow flow) {
+        return flow.verdict() == FlowVerdict.DENIED || hasSucceeded(flow);
+    }
+
+    /** Some UDP protocols never answer, but a TCP port that does not is closed. */
+    private static boolean hasSucceeded(RecentFlow flow) {
+        return !flow.verdict().isRefused() && (flow.isAnswered() || flow.protocol() != IpProtocol.TCP);
+    }
+
+    /** Returns whether one of the current rules matches the call, which may be older than the rules. */
+    private boolean isAdmitted(RecentFlow flow) {
+        return rules.stream()
+                .filter(rule -> rule.protocol() == 0 || rule.protocol() == flow.protocol())
+                .filter(rule -> rule.firstPort() == 0 || rule.firstPort() <= flow.port() && flow.port() <= rule.lastPort())
+                .anyMatch(rule -> matchesCaller(rule, flow));
+    }
+
+    private static boolean matchesCaller(AccessRule rule, RecentFlow flow) {
+        RecentFlow.Party caller = flow.caller();
+        boolean isTrusted = flow.rule().isPresent();
+        return switch (rule.kind()) {
+            case SERVICE -> isTrusted && caller.services().contains(rule.name());
+            case ENDPOINT -> isTrusted && caller.endpoint().equalsIgnoreCase(rule.name());
+            case OUTSIDE -> caller.endpoint().isEmpty();
+            case SUBNET -> rule.subnet().orElseThrow().contains(caller.address());
+            // Flows have no labels, so only the verdict can tell.
+            case LABEL -> flow.verdict() != FlowVerdict.DENIED && flow.verdict() != FlowVerdict.AUDITED;
+        };
+    }
+
+    private String state(Instant now) {
+        List<RecentFlow> latest = latest(_ -> true);
+        boolean isServing = latest.stream().anyMatch(flow -> hasSucceeded(flow) && !wouldBeDenied(flow));
+        boolean isRefusing = latest.stream()
+                .filter(flow -> flow.verdict().isRefused() && flow.last().isAfter(now.minus(RECENT)))
+                .anyMatch(flow -> flow.verdict() != FlowVerdict.DENIED || wouldBeDenied(flow));
+        if (isRefusing) {
+            return isServing ? "refusing-some" : "refusing-all";
+        }
+        return isServing ? "serving" : "idle";
+    }
+
+    private boolean wouldBeDenied(RecentFlow flow) {
+        return mode.equals("enforce") && !isAdmitted(flow);
+    }
+}

@@ -1,0 +1,42 @@
+package io.dunlin.daemon.web;
+
+import io.dunlin.daemon.api.HttpResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Reuses a response for a while, so that the load on other nodes does not grow with the number of viewers. Thread-safe. */
+final class SharedResponse {
+    record Fresh(HttpResponse response, Duration lifetime) {}
+
+    interface Source {
+        Fresh get() throws IOException;
+    }
+
+    private final Source source;
+
+    /** Guards the fields below. A monitor would pin the carrier thread on Java 21 while the source waits. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private @Nullable Fresh current;
+    private long createdNanos;
+
+    SharedResponse(Source source) {
+        this.source = source;
+    }
+
+    HttpResponse get() throws IOException {
+        lock.lock();
+        try {
+            if (current == null
+                    || System.nanoTime() - createdNanos > current.lifetime().toNanos()) {
+                current = source.get();
+                createdNanos = System.nanoTime();
+            }
+            return current.response();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

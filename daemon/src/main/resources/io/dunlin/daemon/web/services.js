@@ -1,0 +1,150 @@
+// Draws the service map: who calls whom, and each service's rules with the command that would admit the calls seen.
+
+import {html, reconcile, set, svg, write} from './dom.js';
+import {BOX, layOutGraph} from './graph.js';
+import {matches} from './model.js';
+import {accessText, ago, compare, counted, portText, verdictText} from './text.js';
+
+/** More arrows or services than this are unreadable. The search narrows them down. */
+const MAX_ARROWS = 60;
+const MAX_SERVICES = 20;
+const MAX_NAME_LENGTH = 15;
+const MAX_LABEL_PORTS = 2;
+
+/** The age in milliseconds at which an arrow fades. */
+const OLD = 5 * 60_000;
+
+/** The order in which services are listed. */
+const STATES = ['refusing-all', 'refusing-some', 'serving', 'idle'];
+
+const KIND_TEXT = {endpoint: 'endpoint', outside: 'published ports', unknown: 'unassigned address', service: 'service'};
+
+const at = id => document.getElementById(id);
+const drawing = at('calls');
+const arrowLayer = svg('g');
+const boxLayer = svg('g');
+const labelLayer = svg('g', {'aria-hidden': 'true'});
+drawing.append(svg('defs', {}, ...['passed', 'doubtful', 'refused'].map(level =>
+  svg('marker', {id: 'head-' + level, class: level, viewBox: '0 0 10 10', refX: 9, refY: 5, markerWidth: 10, markerHeight: 10, markerUnits: 'userSpaceOnUse', orient: 'auto'},
+    svg('path', {d: 'M0 0L10 5L0 10z'})))), arrowLayer, boxLayer, labelLayer);
+
+/**
+ * Redraws the card, or hides it if there is nothing to show.
+ *
+ * @param choose called with the name of a box when it is clicked
+ */
+export function drawServiceMap(now, search, choose) {
+  const map = now.serviceMap;
+  at('service-map').hidden = map.services.length + map.calls.length + map.warnings.length === 0;
+  write(at('calls-since'), map.since ? 'recording started ' + ago(map.since) : '');
+  const all = arrowsOf(now.calls.filter(call => matches(search, call.from.name, call.to.name, call.to.network, portText(call), verdictText(call))), map.services);
+  const arrows = all.slice(0, MAX_ARROWS);
+  const services = map.services.filter(service => matches(search, service.name, service.network, service.rules, accessText(service)))
+    .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state) || compare(one.name, other.name));
+  const warnings = [
+    ...map.warnings.map(warning => 'Incomplete: ' + warning),
+    all.length > MAX_ARROWS && `${counted(all.length - MAX_ARROWS, 'more arrow')}: search to see them.`,
+    services.length > MAX_SERVICES && `${counted(services.length - MAX_SERVICES, 'more service')}: search to see them.`,
+  ];
+  drawTexts(at('calls-warnings'), warnings.filter(Boolean));
+  at('no-calls').hidden = arrows.length > 0;
+  drawGraph(arrows, choose);
+  reconcile(at('rules'), services.slice(0, MAX_SERVICES), service => service.network + '/' + service.name, makeService, drawService);
+}
+
+/** Joins the calls that have the same parties and verdict into one arrow. Refused ones come first. */
+function arrowsOf(calls, services) {
+  const boxes = new Map();
+  const boxOf = party => {
+    const key = [party.name, party.network, party.kind].join('/');
+    if (!boxes.has(key)) {
+      boxes.set(key, {...party, key, service: party.kind === 'service' && services.find(each => each.name === party.name && each.network === party.network)});
+    }
+    return boxes.get(key);
+  };
+  const arrows = new Map();
+  for (const call of calls) {
+    const [from, to] = [boxOf(call.from), boxOf(call.to)];
+    const verdict = call.port === 0 ? '' : verdictText(call);
+    const key = [from.key, to.key, verdict].join(' ');
+    if (!arrows.has(key)) {
+      arrows.set(key, {key, from, to, verdict, level: call.level, last: call.last, ports: new Set()});
+    }
+    arrows.get(key).ports.add(portText(call));
+  }
+  return [...arrows.values()].sort((one, other) => (other.level === 'refused') - (one.level === 'refused') || compare(one.key, other.key));
+}
+
+function labelOf({ports, level, verdict}) {
+  const sorted = [...ports].sort(compare);
+  const text = sorted.slice(0, MAX_LABEL_PORTS).join(', ') + (sorted.length > MAX_LABEL_PORTS ? ', …' : '');
+  return level === 'passed' ? text : `${level === 'refused' ? '×' : '?'} ${text} ${verdict}`.trimEnd();
+}
+
+function drawGraph(all, choose) {
+  const boxes = [...new Set(all.flatMap(arrow => [arrow.from, arrow.to]))];
+  const arrows = all.filter(arrow => arrow.from !== arrow.to);
+  all.forEach(arrow => arrow.label = labelOf(arrow));
+  set(drawing, 'height', boxes.length ? layOutGraph(boxes, arrows, drawing.clientWidth) : 0);
+  const classOf = arrow => arrow.level + (Date.now() - Date.parse(arrow.last) > OLD ? ' old' : '');
+  reconcile(arrowLayer, arrows, arrow => arrow.key, () => svg('path', {role: 'img'}), (path, arrow) => {
+    set(path, 'class', 'arrow ' + classOf(arrow));
+    set(path, 'd', arrow.path);
+    set(path, 'marker-end', `url(#head-${arrow.level})`);
+    set(path, 'aria-label', `${arrow.from.name} to ${arrow.to.name}: ${[...arrow.ports].join(', ')} ${arrow.verdict}`);
+  });
+  reconcile(labelLayer, arrows, arrow => arrow.key, () => svg('text'), (text, arrow) => {
+    set(text, 'class', 'label ' + classOf(arrow));
+    set(text, 'x', arrow.at.x);
+    set(text, 'y', arrow.at.y + 4);
+    write(text, arrow.label);
+  });
+  reconcile(boxLayer, boxes, box => box.key, box => makeBox(box, choose), (element, box) => {
+    const [title, , name, detail] = element.children;
+    const own = all.filter(arrow => arrow.from === box && arrow.to === box);
+    set(element, 'class', ['box', box.kind, box.service?.state].join(' '));
+    set(element, 'transform', `translate(${box.x} ${box.y})`);
+    write(title, [`${box.name} in network ${box.network}`, ...own.map(arrow => 'calls itself: ' + arrow.label)].join('\n'));
+    write(name, (box.name.length > MAX_NAME_LENGTH ? box.name.slice(0, MAX_NAME_LENGTH - 1) + '…' : box.name) + (own.length ? ' ↻' : ''));
+    write(detail, box.service ? accessText(box.service) : KIND_TEXT[box.kind]);
+  });
+}
+
+function makeBox(box, choose) {
+  const element = svg('g', {role: 'button', tabindex: 0},
+    svg('title'), svg('rect', {x: -BOX.width / 2, y: -BOX.height / 2, ...BOX, rx: 10}), svg('text', {class: 'name', y: -3}), svg('text', {class: 'detail', y: 13}));
+  element.addEventListener('click', () => choose(box.name));
+  element.addEventListener('keydown', event => {
+    if (event.key === 'Enter' || event.key === ' ') {
+      event.preventDefault();
+      choose(box.name);
+    }
+  });
+  return element;
+}
+
+function makeService() {
+  return html('li', {},
+    html('div', {class: 'title'}, html('strong'), html('span')),
+    html('p', {class: 'allowed'}),
+    html('div', {class: 'suggestion'}, html('span', {class: 'quiet'}, 'To admit the calls seen:'), html('code')),
+    html('ul', {class: 'notes quiet'}));
+}
+
+function drawService(element, service) {
+  const [title, allowed, suggestion, notes] = element.children;
+  write(title.children[0], service.name);
+  write(title.children[1], accessText(service));
+  set(title.children[1], 'class', 'state ' + service.state);
+  write(allowed, `In ${service.network}, allows ${service.rules.length ? service.rules.join(', ') : 'everyone'}`);
+  suggestion.hidden = !service.command;
+  const code = suggestion.children[1];
+  if (code.textContent !== service.command) { // Each word gets an element, so that no line breaks inside a flag.
+    code.replaceChildren(...service.command.split(/( )/).map(word => word.trim() ? html('span', {}, word) : word));
+  }
+  drawTexts(notes, service.notes);
+}
+
+function drawTexts(list, texts) {
+  reconcile(list, texts, text => text, () => html('li'), write);
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.handlers.flows;
+
+import org.jspecify.annotations.NullMarked;
