@@ -30,7 +30,7 @@ public final class NodeFlows {
         Disclosure disclosure = managers == null
                 ? Disclosure.amongMembers(node::member)
                 : Disclosure.inSwarm(managers.authenticator(), managers::isManager);
-        this.queries = FlowQueries.serve(cluster.queries(), this::snapshot, disclosure, this::now);
+        this.queries = FlowQueries.serve(cluster.queries(), this::snapshot, disclosure, this::now, node.nanoClock());
     }
 
     /** Returns the flows that this node has recorded: those from and to its own endpoints and published ports. */

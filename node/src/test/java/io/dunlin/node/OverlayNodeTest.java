@@ -284,6 +284,25 @@ class OverlayNodeTest {
     }
 
     @Test
+    void endingATraceDoesNotEndItsSuccessor() throws Exception {
+        try (var node = start("one", "127.0.7.1")) {
+            Endpoint web = node.network(backend())
+                    .attach(EndpointSpec.named("web").address("10.0.0.2").inMemory());
+            var lines = new LinkedBlockingQueue<String>();
+            Runnable stopFirst = node.flows().trace(5, FlowFilter.ALL, line -> lines.add("first " + line));
+            stopFirst.run();
+            web.packets().write(ByteBuffer.wrap(new byte[] {0x45}));
+            await(() -> !node.stats().drops().isEmpty());
+
+            node.trace(1, lines::add);
+            stopFirst.run();
+            web.packets().write(ByteBuffer.wrap(new byte[] {0x45}));
+
+            assertThat(lines.take()).startsWith("#1 ");
+        }
+    }
+
+    @Test
     void tracesThePacketsItWasAskedForAndNoMore() throws Exception {
         try (var node = start("one", "127.0.7.1")) {
             var network = node.network(backend());

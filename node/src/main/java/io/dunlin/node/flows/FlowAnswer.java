@@ -99,6 +99,7 @@ final class FlowAnswer {
         }
     }
 
+    @SuppressWarnings("EnumOrdinal") // Constants are only appended.
     private static int bit(Gap gap) {
         return 1 << gap.ordinal();
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -41,22 +42,29 @@ public final class FlowQueries {
     private final PeerQueries queries;
     private final Supplier<TableSnapshot> own;
     private final Supplier<Instant> clock;
+    private final LongSupplier nanoClock;
 
-    private FlowQueries(PeerQueries queries, Supplier<TableSnapshot> own, Supplier<Instant> clock) {
+    private FlowQueries(
+            PeerQueries queries, Supplier<TableSnapshot> own, Supplier<Instant> clock, LongSupplier nanoClock) {
         this.queries = queries;
         this.own = own;
         this.clock = clock;
+        this.nanoClock = nanoClock;
     }
 
     /** Starts answering the queries of other nodes. */
     public static FlowQueries serve(
-            PeerQueries queries, Supplier<TableSnapshot> own, Disclosure disclosure, Supplier<Instant> clock) {
+            PeerQueries queries,
+            Supplier<TableSnapshot> own,
+            Disclosure disclosure,
+            Supplier<Instant> clock,
+            LongSupplier nanoClock) {
         queries.handle(Topic.FLOWS, (from, query) -> {
             long wanted = new RecordReader(query).number(Integer.BYTES);
             int size = Math.clamp(wanted, FlowAnswer.HEADER_BYTES, PeerQueries.MAX_ANSWER_BYTES);
             return FlowAnswer.encode(disclosure.to(from, own.get()), size, clock.get());
         });
-        return new FlowQueries(queries, own, clock);
+        return new FlowQueries(queries, own, clock, nanoClock);
     }
 
     /** Returns the flows of this node and of those peers that answer in time. */
@@ -99,12 +107,12 @@ public final class FlowQueries {
         Bytes query = new RecordWriter().number(share, Integer.BYTES).bytes();
         long total = TimeUnit.NANOSECONDS.convert(timeout);
         long each = total / Math.clamp(Math.ceilDiv(nodes.size(), MAX_OPEN_QUERIES), 1, MAX_ROUNDS);
-        long start = System.nanoTime();
+        long start = nanoClock.getAsLong();
         var open = new Semaphore(MAX_OPEN_QUERIES);
         var answers = new LinkedHashMap<String, CompletableFuture<Answer>>();
         for (String node : nodes) {
             open.acquire(); // Every open query ends before the timeout.
-            long left = total - (System.nanoTime() - start);
+            long left = total - (nanoClock.getAsLong() - start);
             if (left <= 0) {
                 break;
             }

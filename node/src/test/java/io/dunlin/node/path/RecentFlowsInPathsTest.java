@@ -208,6 +208,16 @@ class RecentFlowsInPathsTest {
         assertThat(flows(nodes.west)).isEmpty();
     }
 
+    @Test
+    void repliesThroughTheEgressGatewayAreNoCallsFromOutside() {
+        nodes.west.local(VNI, "egress", "0.0.0.0");
+        nodes.west.send("web", VNI, packet(WEB, CLIENT, udp(4000, 123)));
+        nodes.west.send("egress", VNI, packet(CLIENT, WEB, udp(123, 4000)));
+
+        assertThat(nodes.arrived("web")).hasSize(1);
+        assertThat(flows(nodes.west)).isEmpty();
+    }
+
     private List<String> trace(FlowFilter filter, byte[]... packets) throws IOException {
         var lines = new ArrayList<String>();
         var trace = new PacketTrace(new PacketTrace.Lines(10, filter, lines::add, new StandIns()), 256);

@@ -81,6 +81,12 @@ final class ExampleNode implements AutoCloseable {
                     .address("10.0.0.2")
                     .service("web")
                     .inMemory());
+            // Likewise, a refused call makes the fields of a flow appear.
+            var syn = Transport.tcp(1, 2, Transport.SYN, new byte[0], new byte[0]);
+            web.packets()
+                    .write(ByteBuffer.wrap(
+                            Ipv4Packet.of("10.0.0.2", "10.0.0.3").carrying(syn).bytes()));
+            await(() -> !node.flows().local().flows().isEmpty());
             Path socket = directory.resolve("host1").resolve("control.sock");
             return new ExampleNode(node, ControlServer.start(requests(node), socket), socket, web);
         } catch (IOException | RuntimeException e) {
