@@ -21,9 +21,11 @@ import java.util.random.RandomGenerator;
  * Sends queries to other nodes, and answers theirs. The messages travel over gossip's streams, so they reach nodes
  * behind NAT, and nodes whose data path is blocked. Nodes of version 0.3.0 ignore them.
  *
- * <p>In a swarm, a query is signed, so a handler can decide by the sender's name. Outside a swarm, any member can claim
- * any name, and all members are equally trusted. Thread-safe.
+ * <p>In a swarm, queries and answers are signed, so each side can rely on the other's name. They are encrypted only with
+ * the gossip key, so a member that forwards them can read them. Outside a swarm, any member can claim any name, and all
+ * members are equally trusted. Thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // Topics are only appended.
 public final class PeerQueries {
     public static final int MAX_QUERY_BYTES = 4096;
     public static final int MAX_ANSWER_BYTES = 256 << 10;
@@ -49,7 +51,11 @@ public final class PeerQueries {
         Bytes answer(String from, Bytes query) throws IOException;
     }
 
-    private record Pending(String node, CompletableFuture<Bytes> answer) {}
+    private record Pending(String node, CompletableFuture<Bytes> answer) {
+        void fail(String reason) {
+            answer.completeExceptionally(new IOException("node " + node + " " + reason));
+        }
+    }
 
     private final String self;
     private final BiConsumer<String, Bytes> sender;
@@ -66,7 +72,7 @@ public final class PeerQueries {
      *
      * @param sender sends a message to the named node, without blocking
      * @param ids an unpredictable, thread-safe random source
-     * @param threads runs the handlers
+     * @param threads runs the handlers, and verifies responses
      */
     public PeerQueries(
             String self,
@@ -90,16 +96,16 @@ public final class PeerQueries {
     /**
      * Sends a query of at most {@link #MAX_QUERY_BYTES} to a node, which may be this one.
      *
-     * @return the answer, which is untrusted. The future fails with an {@link IOException} if the node refuses, and with
-     *     a {@link java.util.concurrent.TimeoutException} if it does not respond. It may complete on the gossip thread
+     * @return the answer, which is untrusted. The future fails with an {@link IOException} if the node refuses or the
+     *     response is forged, and with a {@link java.util.concurrent.TimeoutException} if there is no response. It may
+     *     complete on the gossip thread
      */
     public CompletableFuture<Bytes> ask(String node, Topic topic, Bytes content, Duration timeout) {
         long id = ids.nextLong(1L << Byte.SIZE * QueryMessage.ID_BYTES);
         var answer = new CompletableFuture<Bytes>();
         pending.put(id, new Pending(node, answer));
         var _ = answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> pending.remove(id));
-        var query = new QueryMessage(Kind.QUERY, topic.ordinal(), id, self, node, content, Bytes.EMPTY);
-        send(node.equals(self) ? query : query.withProof(authenticator.sign(query.digest())));
+        send(signed(new QueryMessage(Kind.QUERY, topic.ordinal(), id, self, node, content, Bytes.EMPTY)));
         return answer;
     }
 
@@ -108,6 +114,10 @@ public final class PeerQueries {
         QueryMessage.decode(bytes)
                 .filter(message -> message.to().equals(self) && !message.from().equals(self))
                 .ifPresent(this::receive);
+    }
+
+    private QueryMessage signed(QueryMessage message) {
+        return message.to().equals(self) ? message : message.withProof(authenticator.sign(message.digest()));
     }
 
     private void send(QueryMessage message) {
@@ -124,27 +134,35 @@ public final class PeerQueries {
         } else if (slots.tryAcquire()) {
             threads.execute(() -> {
                 try {
-                    send(respondTo(message));
+                    send(signed(respondTo(message)));
                 } finally {
                     slots.release();
                 }
             });
         } else {
-            send(refusal(message, "it is answering too many queries"));
+            send(message.response(Kind.BUSY, Bytes.EMPTY));
         }
     }
 
     private void complete(QueryMessage response) {
         Pending query = pending.get(response.id());
-        if (query == null || !query.node().equals(response.from())) {
+        // Only the first response counts, so a query costs one thread and one verification at most.
+        if (query == null || !query.node().equals(response.from()) || !pending.remove(response.id(), query)) {
             return; // The response is late, or a duplicate.
         }
-        if (response.kind() == Kind.ANSWER) {
-            query.answer().complete(response.content());
-        } else {
-            String reason = PrintableText.of(response.content().text());
-            query.answer().completeExceptionally(new IOException("node " + query.node() + " refused: " + reason));
+        if (response.kind() == Kind.BUSY) {
+            query.fail("refused: it is answering too many queries");
+            return;
         }
+        threads.execute(() -> {
+            if (!isAuthentic(response)) {
+                query.fail("responded without a valid signature");
+            } else if (response.kind() == Kind.ANSWER) {
+                query.answer().complete(response.content());
+            } else {
+                query.fail("refused: " + PrintableText.of(response.content().text()));
+            }
+        });
     }
 
     private QueryMessage respondTo(QueryMessage query) {
@@ -165,15 +183,15 @@ public final class PeerQueries {
         }
     }
 
-    /** Every version that sends queries also signs them, so a node with a roster accepts none without a signature. */
-    private boolean isAuthentic(QueryMessage query) {
-        PeerIdentity peer = authenticator.identity(query.from());
-        if (peer.equals(PeerIdentity.ANONYMOUS) || query.from().equals(self)) {
+    /** Every version that has these messages signs them, so a node with a roster accepts none without a signature. */
+    private boolean isAuthentic(QueryMessage message) {
+        PeerIdentity peer = authenticator.identity(message.from());
+        if (peer.equals(PeerIdentity.ANONYMOUS) || message.from().equals(self)) {
             return true;
         }
         String signer = peer.signer();
         return signer != null
-                && authenticator.verify(signer, query.digest(), query.proof().array());
+                && authenticator.verify(signer, message.digest(), message.proof().array());
     }
 
     private static QueryMessage refusal(QueryMessage query, String reason) {

@@ -14,9 +14,10 @@ import java.util.Optional;
  * content: length (3), bytes │ proof: length (2), bytes
  * </pre>
  *
- * @param id a random number, which only the two nodes know
- * @param proof the sender's signature of a query; empty in a response, and outside a swarm
+ * @param id a random number that ties a response to its query. A member that forwards the message can read it
+ * @param proof the sender's signature; empty for {@link Kind#BUSY}, and outside a swarm
  */
+@SuppressWarnings("EnumOrdinal") // Kinds are only appended.
 record QueryMessage(Kind kind, int topic, long id, String from, String to, Bytes content, Bytes proof) {
     static final int ID_BYTES = 7;
 
@@ -29,7 +30,12 @@ record QueryMessage(Kind kind, int topic, long id, String from, String to, Bytes
         QUERY,
         ANSWER,
         /** A response whose content is the reason, as text. */
-        REFUSAL
+        REFUSAL,
+        /**
+         * A response without content, which is not signed because the gossip thread sends it. Whoever could forge it
+         * could also drop the query.
+         */
+        BUSY
     }
 
     QueryMessage withProof(byte[] signature) {

@@ -69,6 +69,27 @@ class PeerQueriesTest {
     }
 
     @Test
+    void aResponseInTheNameOfAnotherNodeIsRejected() {
+        nodes.put("b", node("b", "home"));
+
+        for (Topic topic : Topic.values()) { // One is answered, and the other refused.
+            assertThat(ask(a, "b", topic).exceptionNow()).hasMessage("node b responded without a valid signature");
+        }
+    }
+
+    @Test
+    void aResponseIsVerifiedOnceAndOnAnotherThread() {
+        CompletableFuture<Bytes> answer = a.ask("b", Topic.FLOWS, Bytes.EMPTY, LONG);
+        handlers.remove().run();
+        a.onMessage(sent.getLast());
+
+        assertThat(answer).isNotDone();
+        assertThat(handlers).hasSize(1);
+        handlers.remove().run();
+        assertThat(answer).isCompletedWithValue(Bytes.utf8("a asked "));
+    }
+
+    @Test
     void aRefusalHasAPrintableReason() {
         assertThat(ask(a, "b", Topic.EXPLAIN).exceptionNow()).hasMessageContaining("does not support");
 
