@@ -167,8 +167,10 @@ public final class FlowRecorder {
             call.reason = batch.dropReason(index);
         }
         call.verdict = verdict(service, table);
-        // A forged source would name the wrong caller, and a datagram that is too big is sent again in fragments.
-        if (!isSelected || call.reason == DropReason.SPOOFED_SOURCE || call.reason == DropReason.TOO_BIG) {
+        // A forged source would name the wrong caller, and multicast is dropped before its source is checked.
+        boolean mayBeForged = call.reason == DropReason.SPOOFED_SOURCE || call.reason == DropReason.MULTICAST;
+        // A datagram that is too big is sent again in fragments.
+        if (!isSelected || mayBeForged || call.reason == DropReason.TOO_BIG) {
             return;
         }
         boolean isNew = call.protocol == IpProtocol.TCP || datagrams.mark(key);

@@ -24,6 +24,7 @@ import io.dunlin.node.FlowVerdict;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.node.identity.Identity;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -205,6 +206,16 @@ class RecentFlowsInPathsTest {
         nodes.send("web", packet(WEB, "10.0.0.1", udp(4000, 53)));
         nodes.send("web", packet(WEB, WEB, tcp(4000, 80, SYN)));
 
+        assertThat(flows(nodes.west)).isEmpty();
+    }
+
+    @Test
+    void aFrameToAGroupAddressIsNotRecorded() {
+        byte[] datagram = TwoNodes.datagram(VNI, packet(address("app"), WEB, tcp(4000, 80, SYN)));
+        datagram[8] |= 1; // This is the group bit of the destination MAC address.
+        nodes.nodes.westReceives(datagram);
+
+        nodes.nodes.assertWestDropped(DropReason.MULTICAST);
         assertThat(flows(nodes.west)).isEmpty();
     }
 
