@@ -36,17 +36,22 @@ public final class FlowText {
     public static List<String> suggestions(ServiceMapReply map, Instant now) {
         var lines = new ArrayList<String>();
         lines.add("# Recording started " + ago(map.since(), now) + ". Ping and multicast are not recorded.");
-        map.warnings().forEach(warning -> lines.add("# Incomplete: " + warning));
+        map.warnings().forEach(warning -> lines.add(comment("Incomplete: " + warning)));
         for (ServiceMapReply.Service service : map.services()) {
-            String title = "# " + service.network() + "/" + service.name();
+            String title = comment(service.network() + "/" + service.name());
             lines.add("");
             lines.add(service.command().isEmpty() ? title + ": no rules to suggest" : title);
-            service.notes().forEach(note -> lines.add("# " + note));
+            service.notes().forEach(note -> lines.add(comment(note)));
             if (!service.command().isEmpty()) {
                 lines.add(service.command());
             }
         }
         return lines;
+    }
+
+    /** An interactive zsh runs pasted comments, and other nodes choose parts of them, so they get no shell syntax. */
+    private static String comment(String text) {
+        return "# " + text.replaceAll("[^A-Za-z0-9 .,:/_-]", "");
     }
 
     private static String ago(String time, Instant now) {

@@ -26,7 +26,7 @@ public interface Disclosure {
     static Disclosure inSwarm(PeerAuthenticator authenticator, Predicate<String> isManager) {
         return (node, table) -> {
             if (authenticator.identity(node).equals(PeerIdentity.ANONYMOUS)) {
-                throw new IOException("it cannot verify who asks, because its managers do not list the swarm's nodes");
+                throw new IOException("it cannot verify who asks, because its managers do not list the nodes");
             }
             return isManager.test(node)
                     ? table

@@ -5,7 +5,7 @@ enum Gap {
     EVICTED("older flows have been evicted from the table of %s"),
     SAMPLED("only a sample of the UDP flows was recorded on %s"),
     TRUNCATED("not all flows fit into the answer of %s"),
-    WITHHELD("only the calls of this node's own endpoints are reported by %s: ask a manager for the others");
+    WITHHELD("only the calls of local endpoints are reported by %s: ask a manager for the others");
 
     private final String text;
 
