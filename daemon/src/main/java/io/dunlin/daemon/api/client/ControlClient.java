@@ -3,6 +3,7 @@ package io.dunlin.daemon.api.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
@@ -93,8 +94,18 @@ public final class ControlClient implements AutoCloseable {
     /**
      * Traces the next {@code packets} packets, and passes one line per packet to {@code lines} as it arrives. Returns
      * after the last packet.
+     *
+     * @param filter valid filters
      */
     public void trace(int packets, FlowSelection filter, Consumer<String> lines) throws IOException {
+        if (!filter.equals(new FlowSelection(null, null, null))) {
+            // Version 0.3.0 ignores the unknown fields of a trace, but it rejects a request for flows.
+            try {
+                var _ = send(new ListFlows(null, filter.endpoint(), filter.service(), filter.verdict()));
+            } catch (BadInput e) {
+                throw new BadInput("the node's version cannot filter a trace: upgrade it, or remove the filters", e);
+            }
+        }
         write(RequestCodec.encode(TracePackets.of(packets, filter)));
         for (StreamReply reply = nextMessage(); reply.end() == null; reply = nextMessage()) {
             lines.accept(String.valueOf(reply.line()));
