@@ -38,7 +38,7 @@ public final class RecentFlows {
     /** By how much a repeated call outlives a single one when a row must be replaced. */
     private static final long REPEATED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** How long a scan may have been running when it is detected. */
+    /** How long a scan may have been running when it is detected, and how long it may pause. */
     private static final long SCAN_LEAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** How long a reply to a scanner may take. */
@@ -154,12 +154,16 @@ public final class RecentFlows {
         FlowRow row = rows[slot];
         hasEvicted |= row.isAnswered;
         int sum = find(pair, row, Flow.MANY_PORTS);
+        long start = probeNanos - Math.min(probeNanos - row.firstNanos, SCAN_LEAD_NANOS);
         if (sum == NONE) {
             row.port = Flow.MANY_PORTS;
             row.isAnswered = false;
-            row.firstNanos = probeNanos - Math.min(probeNanos - row.firstNanos, SCAN_LEAD_NANOS);
+            row.firstNanos = start;
             row.lastNanos = probeNanos;
         } else {
+            if (probeNanos - rows[sum].lastNanos > SCAN_LEAD_NANOS) {
+                rows[sum].firstNanos = start; // The calls between two scans are real.
+            }
             rows[sum].count += row.count;
             rows[sum].lastNanos += Math.max(0, probeNanos - rows[sum].lastNanos);
             pairs[slot] = FREE;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Finds the flows that only a port scan has caused. A scan shows as a row with {@link Flow#MANY_PORTS}. It also leaves
@@ -17,13 +18,14 @@ final class Scans {
 
     private Scans() {}
 
-    /** A caller, and one name of what it has scanned: a service, or an endpoint that has none. */
-    private record Scan(String network, String caller, String callerNode, String target) {
-        static List<Scan> of(Flow flow) {
+    /** The node that reports a scan, the caller, and one name of the target: a service, or an endpoint without one. */
+    private record Scan(String reporter, String network, String caller, String callerNode, String target) {
+        static List<Scan> of(String reporter, Flow flow) {
             FlowParty to = flow.target();
             return (to.services().isEmpty() ? List.of(to.node() + "/" + to.endpoint()) : to.services())
                     .stream()
                             .map(name -> new Scan(
+                                    reporter,
                                     flow.network(),
                                     flow.caller().endpoint(),
                                     flow.caller().node(),
@@ -33,21 +35,20 @@ final class Scans {
     }
 
     private record Period(Instant start, Instant end) {
-        Period union(Period other) {
-            return new Period(start.isBefore(other.start) ? start : other.start, end.isAfter(other.end) ? end : other.end);
-        }
-
         boolean covers(Flow flow) {
-            return flow.first().isAfter(start.minus(MARGIN)) && flow.last().isBefore(end.plus(MARGIN));
+            return flow.first().isAfter(start) && flow.last().isBefore(end);
         }
     }
 
     /** Returns the flows with those of scans marked, and the unanswered ports of each scanned target summed up. */
     static List<Flow> mark(List<Flow> flows) {
-        var periods = new HashMap<Scan, Period>();
+        var periods = new HashMap<Scan, List<Period>>();
         for (Flow flow : flows) {
             if (flow.port() == Flow.MANY_PORTS) {
-                Scan.of(flow).forEach(scan -> periods.merge(scan, new Period(flow.first(), flow.last()), Period::union));
+                var period = new Period(flow.first().minus(MARGIN), flow.last().plus(MARGIN));
+                for (Scan scan : Scan.of(flow.node(), flow)) {
+                    periods.computeIfAbsent(scan, _ -> new ArrayList<>()).add(period);
+                }
             }
         }
         var marked = new ArrayList<Flow>();
@@ -64,12 +65,16 @@ final class Scans {
         return marked;
     }
 
-    private static boolean isDuringScan(Flow flow, Map<Scan, Period> periods) {
+    /** Only the flow's own node and the caller's are believed, so that a third node cannot hide the flow. */
+    private static boolean isDuringScan(Flow flow, Map<Scan, List<Period>> periods) {
         return !periods.isEmpty()
-                && Scan.of(flow).stream().anyMatch(scan -> periods.get(scan) instanceof Period p && p.covers(flow));
+                && Stream.of(flow.node(), flow.caller().node())
+                        .flatMap(reporter -> Scan.of(reporter, flow).stream())
+                        .flatMap(scan -> periods.getOrDefault(scan, List.of()).stream())
+                        .anyMatch(period -> period.covers(flow));
     }
 
     private static List<?> sumKey(Flow flow) {
-        return List.of(flow.node(), Scan.of(flow), flow.target().endpoint(), flow.protocol(), flow.verdict());
+        return List.of(Scan.of(flow.node(), flow), flow.target().endpoint(), flow.protocol(), flow.verdict());
     }
 }

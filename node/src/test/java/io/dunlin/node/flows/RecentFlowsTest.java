@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecentFlowsTest {
     private final Tables node = new Tables("n");
@@ -97,6 +99,32 @@ class RecentFlowsTest {
         assertThat(from("api"))
                 .extracting(RecentFlow::port, RecentFlow::isScan)
                 .containsExactlyInAnyOrder(tuple(5432, false), tuple(0, true), tuple(22, true), tuple(6379, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db.1@n", "db.2@n"})
+    void theCallsBetweenTwoScansAreReal(String secondTarget) {
+        scan("api.1@n", "db.1@n", 100, 0);
+        node.now += 3600 * SECOND;
+        node.call("api.1@n", "db.1@n", 5432, ALLOWED);
+        node.now += 3600 * SECOND;
+        scan("api.1@n", secondTarget, 100, 22);
+
+        assertThat(from("api"))
+                .filteredOn(RecentFlow::isAnswered)
+                .extracting(RecentFlow::port, RecentFlow::isScan)
+                .containsExactlyInAnyOrder(tuple(5432, false), tuple(22, true));
+    }
+
+    @Test
+    void aScanThatAThirdNodeReportsHidesNothing() {
+        scan("api.1@w", "db.9@n", 100, 0);
+        var other = new Tables("m").call("api.1@w", "db.1@m", 5432, ALLOWED);
+
+        assertThat(MergedFlows.of(List.of(node.snapshot(), other.snapshot()), Map.of())
+                        .flows())
+                .extracting(RecentFlow::port, RecentFlow::isScan)
+                .containsExactlyInAnyOrder(tuple(0, true), tuple(5432, false));
     }
 
     @Test
