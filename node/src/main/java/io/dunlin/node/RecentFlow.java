@@ -27,6 +27,9 @@ public interface RecentFlow {
 
         /** Returns the address in the latest call. All clients of published ports count as one caller. */
         IpAddress address();
+
+        /** Returns whether rules may match the endpoint's name. They do not if a scoped token's holder chose it. */
+        boolean isNameTrusted();
     }
 
     /** Returns the name of the node that recorded the calls. */

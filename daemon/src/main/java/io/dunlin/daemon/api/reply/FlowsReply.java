@@ -4,12 +4,16 @@ import io.dunlin.node.FlowFilter;
 import io.dunlin.node.FlowReport;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.vxlan.wire.IpProtocol;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** The JSON form of a {@link FlowReport}. Times are in ISO 8601 format. */
 public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, List<String> warnings, String since) {
+    /** A client accepts 8 MiB, and the JSON of a flow is only slightly longer than its text. */
+    private static final int MAX_TEXT_LENGTH = 5 << 20;
+
     /**
      * The JSON form of a {@link RecentFlow}.
      *
@@ -61,11 +65,19 @@ public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, Lis
     }
 
     public static FlowsReply of(FlowReport report, FlowFilter filter) {
-        return new FlowsReply(
-                report.flows().stream().filter(filter::matches).map(Flow::of).toList(),
-                report.missingNodes(),
-                report.warnings(),
-                report.since().toString());
+        var flows = new ArrayList<Flow>();
+        var warnings = new ArrayList<>(report.warnings());
+        int length = 0;
+        for (RecentFlow each : report.flows().stream().filter(filter::matches).toList()) {
+            Flow flow = Flow.of(each);
+            length += flow.toString().length();
+            if (length > MAX_TEXT_LENGTH) {
+                warnings.add("only the latest " + flows.size() + " flows are listed: use a filter to see the others");
+                break;
+            }
+            flows.add(flow);
+        }
+        return new FlowsReply(flows, report.missingNodes(), warnings, report.since().toString());
     }
 
     /** Returns {@code tcp}, {@code udp} or {@code sctp}. */

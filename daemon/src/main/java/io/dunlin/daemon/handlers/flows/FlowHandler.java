@@ -12,6 +12,7 @@ import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 
 /** Handles the control API requests for recent flows. */
 public record FlowHandler(OverlayNode node, ControlPlane plane) {
@@ -20,8 +21,7 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
 
     public FlowsReply list(ListFlows request) throws IOException {
         FlowFilter filter = new FlowSelection(request.endpoint(), request.service(), request.verdict()).toFilter();
-        FlowReport report = switch (request.scope()) {
-            case null -> node.flows().local();
+        FlowReport report = switch (Objects.requireNonNullElse(request.scope(), "node")) {
             case "node" -> node.flows().local();
             case "cluster" -> collect();
             case String other -> throw new BadInput("unknown scope \"" + other + "\": expected node or cluster");
@@ -30,7 +30,8 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
     }
 
     public ServiceMapReply map() throws IOException {
-        return ServiceMap.of(collect(), plane.services(), node.peers().all().size() + 1, Instant.now());
+        return ServiceMap.of(
+                collect(), plane.services(), plane.taskNodes(), node.peers().all().size() + 1, Instant.now());
     }
 
     private FlowReport collect() throws IOException {

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers.flows;
 
+import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
@@ -15,8 +16,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the calls to one service with its rules: whether it refuses its callers, and which rules would admit them.
@@ -30,14 +35,16 @@ final class ServiceCallers {
     private static final String OUTSIDE = "outside";
 
     private final ServicesReply.Service service;
+    private final Set<String> hosts;
     private final List<RecentFlow> flows;
     private final List<AccessRule> rules;
     private final String mode;
 
-    /** Takes the flows to the service, most recent first. */
-    ServiceCallers(ServicesReply.Service service, List<RecentFlow> flows) {
+    /** Takes the nodes that run the service's backends, and the flows to the service, most recent first. */
+    ServiceCallers(ServicesReply.Service service, Set<String> hosts, List<RecentFlow> flows) {
         ServiceAccess access = service.access();
         this.service = service;
+        this.hosts = hosts;
         this.flows = flows;
         this.rules = access == null
                 ? List.of()
@@ -51,12 +58,13 @@ final class ServiceCallers {
      * @param isComplete whether the flows have no known gaps
      */
     ServiceMapReply.Service describe(boolean isComplete, Instant now) {
-        List<RecentFlow> unadmitted = latest(ServiceCallers::needsRule).stream()
-                .filter(flow -> !isAdmitted(flow))
-                .toList();
+        List<RecentFlow> calls = latest(flow -> isFromHost(flow) && needsRule(flow));
+        List<RecentFlow> unadmitted =
+                calls.stream().filter(flow -> !isAdmitted(flow)).toList();
         List<String> missing = unadmitted.stream()
                 .flatMap(flow -> flow.rule().stream())
                 .map(AccessRule::toString)
+                .distinct()
                 .sorted()
                 .toList();
         var notes = new ArrayList<String>();
@@ -69,9 +77,7 @@ final class ServiceCallers {
                     + (rules.isEmpty() ? " --allow-from " : " --allow-from-add ") + String.join(",", missing);
             addCautions(notes, unadmitted, isComplete);
         }
-        note(notes, "Left out, because rules do not trust their names: ", unadmitted, flow -> flow.rule()
-                .isEmpty());
-        note(notes, "Left out: the port scans of ", flows, RecentFlow::isScan);
+        addOmissions(notes, calls, unadmitted);
         return new ServiceMapReply.Service(
                 service.network(),
                 service.name(),
@@ -82,10 +88,31 @@ final class ServiceCallers {
                 notes);
     }
 
+    private void addOmissions(List<String> notes, List<RecentFlow> calls, List<RecentFlow> unadmitted) {
+        note(notes, "Left out, because rules do not trust their names: ", names(unadmitted, flow -> flow.rule()
+                .isEmpty()));
+        note(notes, "Left out: the port scans of ", names(flows, RecentFlow::isScan));
+        note(
+                notes,
+                "Left out, because they were answered only during a scan: ",
+                flows.stream().filter(flow -> flow.isScan() && flow.isAnswered()).map(ServiceCallers::callOf));
+        Set<String> confirmed = calls.stream().map(ServiceCallers::callOf).collect(Collectors.toSet());
+        note(
+                notes,
+                "Left out, because no node of a backend has reported them: ",
+                latest(flow -> needsRule(flow) && !isAdmitted(flow)).stream()
+                        .map(ServiceCallers::callOf)
+                        .filter(call -> !confirmed.contains(call)));
+        note(
+                notes,
+                "Assumed to match a label or subnet rule, although their calls may be older than the rule: ",
+                names(calls, flow -> isAdmitted(flow) && !hasRule(flow, ServiceCallers::matches)));
+    }
+
     private void addCautions(List<String> notes, List<RecentFlow> unadmitted, boolean isComplete) {
         if (!rules.isEmpty()) {
-            note(notes, "Check that these callers should have access: ", unadmitted, flow -> flow.rule()
-                    .isPresent());
+            note(notes, "Check that these callers should have access: ", names(unadmitted, flow -> flow.rule()
+                    .isPresent()));
             return;
         }
         if (!isComplete) {
@@ -99,18 +126,21 @@ final class ServiceCallers {
         }
     }
 
-    private static void note(List<String> notes, String text, List<RecentFlow> from, Predicate<RecentFlow> filter) {
-        List<String> names = from.stream()
-                .filter(filter)
-                .map(ServiceCallers::nameOf)
-                .distinct()
-                .sorted()
-                .toList();
+    private static void note(List<String> notes, String text, Stream<String> subjects) {
+        List<String> names = subjects.distinct().sorted().toList();
         if (!names.isEmpty()) {
             notes.add(text
                     + String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))
                     + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more." : "."));
         }
+    }
+
+    private static Stream<String> names(List<RecentFlow> from, Predicate<RecentFlow> filter) {
+        return from.stream().filter(filter).map(ServiceCallers::nameOf);
+    }
+
+    private static String callOf(RecentFlow flow) {
+        return nameOf(flow) + ":" + flow.port() + "/" + FlowsReply.protocolOf(flow);
     }
 
     private static String nameOf(RecentFlow flow) {
@@ -120,18 +150,24 @@ final class ServiceCallers {
                 : caller.services().stream().findFirst().orElse(caller.endpoint());
     }
 
-    /** Returns the latest matching flow of each caller and port, without scans. */
+    /** Returns the latest matching flow of each calling endpoint and port, without scans. */
     private List<RecentFlow> latest(Predicate<RecentFlow> filter) {
         var seen = new HashSet<Object>();
-        Function<RecentFlow, Object> key = flow ->
-                flow.rule().<Object>map(rule -> rule).orElseGet(() -> List.of(nameOf(flow), flow.protocol(), flow.port()));
+        Function<RecentFlow, Object> key =
+                flow -> List.of(callOf(flow), flow.caller().endpoint(), flow.caller().node());
         return flows.stream()
                 .filter(flow -> !flow.isScan() && filter.test(flow) && seen.add(key.apply(flow)))
                 .toList();
     }
 
-    private static boolean needsRule(RecentFlow flow) {
-        return flow.verdict() == FlowVerdict.DENIED || hasSucceeded(flow);
+    /** Any member can invent flows, so only a backend's node is believed about the calls that it has received. */
+    private boolean isFromHost(RecentFlow flow) {
+        return hosts.contains(flow.node()) && flow.node().equals(flow.target().node());
+    }
+
+    /** If the service has no rules, a call was denied by those of another service, or by some that are gone. */
+    private boolean needsRule(RecentFlow flow) {
+        return flow.verdict() == FlowVerdict.DENIED ? !rules.isEmpty() : hasSucceeded(flow);
     }
 
     /** Some UDP protocols never answer, but a TCP port that does not is closed. */
@@ -141,28 +177,49 @@ final class ServiceCallers {
 
     /** Returns whether one of the current rules matches the call, which may be older than the rules. */
     private boolean isAdmitted(RecentFlow flow) {
+        boolean hasPassed = flow.verdict() != FlowVerdict.DENIED && flow.verdict() != FlowVerdict.AUDITED;
+        return hasRule(flow, ServiceCallers::matches) || hasPassed && hasRule(flow, ServiceCallers::mayMatch);
+    }
+
+    private boolean hasRule(RecentFlow flow, BiPredicate<AccessRule, RecentFlow> matchesCaller) {
         return rules.stream()
                 .filter(rule -> rule.protocol() == 0 || rule.protocol() == flow.protocol())
                 .filter(rule -> rule.firstPort() == 0 || rule.firstPort() <= flow.port() && flow.port() <= rule.lastPort())
-                .anyMatch(rule -> matchesCaller(rule, flow));
+                .anyMatch(rule -> matchesCaller.test(rule, flow));
     }
 
-    private static boolean matchesCaller(AccessRule rule, RecentFlow flow) {
+    private static boolean matches(AccessRule rule, RecentFlow flow) {
         RecentFlow.Party caller = flow.caller();
         boolean isTrusted = flow.rule().isPresent();
         return switch (rule.kind()) {
             case SERVICE -> isTrusted && caller.services().contains(rule.name());
-            case ENDPOINT -> isTrusted && caller.endpoint().equalsIgnoreCase(rule.name());
+            case ENDPOINT -> caller.isNameTrusted() && caller.endpoint().equalsIgnoreCase(rule.name());
             case OUTSIDE -> caller.endpoint().isEmpty();
-            case SUBNET -> rule.subnet().orElseThrow().contains(caller.address());
-            // Flows have no labels, so only the verdict can tell.
-            case LABEL -> flow.verdict() != FlowVerdict.DENIED && flow.verdict() != FlowVerdict.AUDITED;
+            case SUBNET -> !caller.endpoint().isEmpty() && mayMatch(rule, flow);
+            case LABEL -> false;
         };
     }
 
+    /** Flows have no labels, and an outside client may have the ingress endpoint's address, which no subnet matches. */
+    private static boolean mayMatch(AccessRule rule, RecentFlow flow) {
+        RecentFlow.Party caller = flow.caller();
+        return rule.kind() == AccessRule.Kind.LABEL
+                ? !caller.endpoint().isEmpty() && flow.rule().isPresent()
+                : rule.subnet().filter(each -> each.contains(caller.address())).isPresent();
+    }
+
     private String state(Instant now) {
-        List<RecentFlow> latest = latest(_ -> true);
-        boolean isServing = latest.stream().anyMatch(flow -> hasSucceeded(flow) && !wouldBeDenied(flow));
+        // Only the caller's node sees a call that reaches no backend.
+        List<RecentFlow> latest =
+                latest(flow -> isFromHost(flow) || flow.verdict().isRefused() && flow.verdict() != FlowVerdict.DENIED);
+        boolean isServing = false;
+        var withoutBackend = new HashSet<Integer>();
+        for (RecentFlow flow : latest) {
+            if (flow.verdict() == FlowVerdict.NO_BACKEND) {
+                withoutBackend.add(flow.port()); // The earlier calls of other callers prove nothing then.
+            }
+            isServing |= hasSucceeded(flow) && !wouldBeDenied(flow) && !withoutBackend.contains(flow.port());
+        }
         boolean isRefusing = latest.stream()
                 .filter(flow -> flow.verdict().isRefused() && flow.last().isAfter(now.minus(RECENT)))
                 .anyMatch(flow -> flow.verdict() != FlowVerdict.DENIED || wouldBeDenied(flow));

@@ -11,10 +11,12 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Sums up the flows between endpoints as calls between services. */
 final class ServiceMap {
@@ -32,7 +34,12 @@ final class ServiceMap {
         }
     }
 
-    static ServiceMapReply of(FlowReport report, List<ServicesReply.Service> known, int nodes, Instant now) {
+    static ServiceMapReply of(
+            FlowReport report,
+            List<ServicesReply.Service> known,
+            Map<String, Set<String>> taskNodes,
+            int nodes,
+            Instant now) {
         var map = new ServiceMap(known);
         var calls = new LinkedHashMap<List<?>, Call>();
         var byTarget = new HashMap<Party, List<RecentFlow>>();
@@ -51,13 +58,26 @@ final class ServiceMap {
         }
         return new ServiceMapReply(
                 known.stream()
-                        .map(service -> new ServiceCallers(service, byTarget.getOrDefault(partyOf(service), List.of()))
+                        .map(service -> new ServiceCallers(
+                                        service,
+                                        hosts(service, taskNodes),
+                                        byTarget.getOrDefault(partyOf(service), List.of()))
                                 .describe(isComplete, now))
                         .toList(),
                 calls.values().stream().limit(MAX_CALLS).toList(),
                 warnings,
                 report.since().toString(),
                 nodes);
+    }
+
+    /** A manager knows the backends only in the networks that it is attached to, but it knows all tasks. */
+    private static Set<String> hosts(ServicesReply.Service service, Map<String, Set<String>> taskNodes) {
+        var hosts = new HashSet<String>();
+        service.backends().forEach(backend -> hosts.add(backend.node()));
+        if (service.id() instanceof String id) {
+            hosts.addAll(taskNodes.getOrDefault(id, Set.of()));
+        }
+        return hosts;
     }
 
     private static Party partyOf(ServicesReply.Service service) {

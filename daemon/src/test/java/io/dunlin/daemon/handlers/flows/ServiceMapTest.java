@@ -5,24 +5,30 @@ import static io.dunlin.node.FlowVerdict.AUDITED;
 import static io.dunlin.node.FlowVerdict.DENIED;
 import static io.dunlin.node.FlowVerdict.NO_BACKEND;
 import static io.dunlin.node.FlowVerdict.PORT_NOT_OFFERED;
+import static io.dunlin.node.FlowVerdict.SENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.FlowFilter;
 import io.dunlin.node.FlowReport;
 import io.dunlin.node.FlowVerdict;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +39,16 @@ class ServiceMapTest {
     private final List<RecentFlow> flows = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private List<PublishedPort> published = List.of();
+    private Map<String, Set<String>> taskNodes = Map.of();
     private Instant now = START;
 
-    private record Side(String endpoint, String node, List<String> services, IpAddress address)
+    private record Side(String endpoint, String node, List<String> services, IpAddress address, boolean isNameTrusted)
             implements RecentFlow.Party {
-        static Side of(String service) {
-            return new Side(service + ".1", "n", List.of(service), IpAddress.parse("10.0.0.2"));
+        static Side of(String service, int replica, String node, boolean isNameTrusted) {
+            IpAddress address = IpAddress.parse("10.0.0." + (1 + replica));
+            return service.isEmpty()
+                    ? new Side("", "", List.of(), address, false)
+                    : new Side(service + "." + replica, node, List.of(service), address, isNameTrusted);
         }
     }
 
@@ -62,15 +72,22 @@ class ServiceMapTest {
     private record Report(List<RecentFlow> flows, Map<String, String> missingNodes, List<String> warnings, Instant since)
             implements FlowReport {}
 
-    /** Adds a call, which is written as its rule. The marks are "silent", "scan", "untrusted" and "ops". */
+    /**
+     * Adds a call, which is written as its rule. The marks are "silent", "scan", "untrusted", "scoped", "ops", "second"
+     * for another replica of the caller, "by-x" for a report of node x, and "on-x" for a target on that node.
+     */
     private void call(String text, FlowVerdict verdict, String... marks) {
         AccessRule rule = AccessRule.parse(text);
         List<String> marked = List.of(marks);
         flows.addFirst(new Seen(
-                "n",
+                marked.contains("by-x") ? "x" : "n",
                 marked.contains("ops") ? "ops" : "shop",
-                Side.of(rule.name()),
-                Side.of("db"),
+                Side.of(
+                        rule.kind() == AccessRule.Kind.OUTSIDE ? "" : rule.name(),
+                        marked.contains("second") ? 2 : 1,
+                        "n",
+                        !marked.contains("scoped") && !marked.contains("untrusted")),
+                Side.of("db", 1, marked.contains("on-x") ? "x" : "n", true),
                 rule.protocol(),
                 rule.firstPort(),
                 verdict,
@@ -95,14 +112,14 @@ class ServiceMapTest {
                 null,
                 "n",
                 List.of(),
-                List.of(),
+                List.of(new ServicesReply.Backend("db.1", "n", List.of(), 1, "healthy", 0, null)),
                 PublishedPorts.of(published),
                 null,
-                null,
+                "id",
                 Map.of(),
                 List.of(new ServicesReply.Network("ops", List.of(), List.of())),
                 rules.length == 0 ? null : new ServiceAccess(List.of(rules), "enforce", 0, 0));
-        return ServiceMap.of(new Report(flows, Map.of(), warnings, START), List.of(db), 1, now);
+        return ServiceMap.of(new Report(flows, Map.of(), warnings, START), List.of(db), taskNodes, 1, now);
     }
 
     private ServiceMapReply.Service db(String... rules) {
@@ -123,7 +140,9 @@ class ServiceMapTest {
                 .isEqualTo("overlay-node service update DB --network shop --allow-from api:5432/tcp,stats:8125/udp");
         assertThat(db().notes())
                 .containsExactly(
-                        "Left out, because rules do not trust their names: guest.", "Left out: the port scans of nmap.");
+                        "Left out, because rules do not trust their names: guest.",
+                        "Left out: the port scans of nmap.",
+                        "Left out, because they were answered only during a scan: nmap:22/tcp.");
         assertThat(map().calls())
                 .extracting(call -> call.from().name() + ":" + call.port() + " " + call.verdict() + call.passedCalls())
                 .containsExactly(
@@ -146,8 +165,68 @@ class ServiceMapTest {
         ServiceMapReply.Service db = db("api:5000-6000", "label=team=ops:22");
 
         assertThat(db.command()).endsWith(" --allow-from-add batch:5432/tcp,web:5432/tcp");
-        assertThat(db.notes()).containsExactly("Check that these callers should have access: batch, web.");
+        assertThat(db.notes())
+                .containsExactly(
+                        "Check that these callers should have access: batch, web.",
+                        "Assumed to match a label or subnet rule, although their calls may be older than the rule:"
+                                + " admin.");
         assertThat(db("10.0.0.0/24").command()).isEmpty();
+    }
+
+    @Test
+    void onlyTheNodeOfABackendIsBelieved() {
+        call("outside:5432/tcp", ALLOWED, "by-x", "on-x");
+        call("web:5432/tcp", SENT, "on-x");
+        call("api:5432/tcp", ALLOWED);
+        call("api:5432/tcp", ALLOWED, "by-x", "on-x");
+
+        assertThat(db().command()).endsWith(" --allow-from api:5432/tcp");
+        assertThat(db().notes())
+                .containsExactly(
+                        "Left out, because no node of a backend has reported them: outside:5432/tcp, web:5432/tcp.");
+
+        taskNodes = Map.of("id", Set.of("x"));
+        assertThat(db().command()).endsWith(" --allow-from api:5432/tcp,outside:5432/tcp");
+    }
+
+    @Test
+    void aServiceWithoutRulesGetsNoneForDeniedCallers() {
+        call("web:5432/tcp", DENIED);
+
+        assertThat(db().command()).isEmpty();
+    }
+
+    @Test
+    void anAdmittedReplicaDoesNotHideADeniedOne() {
+        call("api:5432/tcp", DENIED, "second");
+        call("api:5432/tcp", ALLOWED);
+
+        assertThat(db("endpoint=api.1").command()).endsWith(" --allow-from-add api:5432/tcp");
+        assertThat(db("endpoint=api.1").state()).isEqualTo("refusing-some");
+        assertThat(db("web").command()).endsWith(" --allow-from-add api:5432/tcp");
+    }
+
+    @Test
+    void rulesMatchOnlyTheCallersThatTheyMatchInTheDataPath() {
+        call("outside:80/tcp", DENIED);
+        call("outside:443/tcp", ALLOWED);
+        call("api:5432/tcp", DENIED, "scoped");
+
+        assertThat(db("10.0.0.0/24:80", "label=team=ops:443", "endpoint=api.1").command())
+                .endsWith(" --allow-from-add api:5432/tcp,outside:443/tcp,outside:80/tcp");
+    }
+
+    @Test
+    void aListOfFlowsIsCutToWhatAClientAccepts() throws IOException {
+        call("web:80/tcp", DENIED);
+        IntStream.rangeClosed(1, 30_000).forEach(port -> call("api:" + port + "/tcp", ALLOWED));
+        var report = new Report(flows, Map.of(), warnings, START);
+
+        FlowsReply all = FlowsReply.of(report, FlowFilter.ALL);
+
+        assertThat(new JsonMapper().writeValueAsBytes(all).length).isLessThan(7 << 20);
+        assertThat(all.warnings()).singleElement().asString().contains("only the latest");
+        assertThat(FlowsReply.of(report, FlowFilter.ALL.service("web")).flows()).hasSize(1);
     }
 
     @Test
@@ -180,7 +259,7 @@ class ServiceMapTest {
         assertThat(db("api", "web").state()).isEqualTo("serving");
         now = now.plusSeconds(301);
         assertThat(db("api").state()).isEqualTo("serving");
-        call("api:5432/tcp", NO_BACKEND);
+        call("api:5432/tcp", NO_BACKEND, "second", "by-x");
         assertThat(db("api").state()).isEqualTo("refusing-all");
     }
 }
