@@ -108,6 +108,22 @@ paths:
       responses:
         '200': {description: One result per node, content: {application/json: {schema: {$ref: '#/components/schemas/Ping'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /explain:
+    post:
+      summary: "Makes a connection attempt, and returns what happens at each stage"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [target]
+              properties:
+                target: {type: string, description: "NAME:PORT[/udp], with the name or address of a service, an endpoint or a node"}
+                from: {type: string, description: "The local endpoint that connects. Default: an agent's own, or else a temporary one"}
+                network: {type: string, description: "The client's network. Default: the one that has the target"}
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /netcheck:
     post:
       summary: "Asks a member to dial the node back, and returns the result with advice"
@@ -864,6 +880,19 @@ components:
         network: {type: string}
         kind: {type: string, enum: [service, endpoint, outside, unknown]}
         name: {type: string}
+    Explanation:
+      type: object
+      properties:
+        verdict: {type: string, enum: [reachable, unreachable, unknown]}
+        steps: {type: array, items: {$ref: '#/components/schemas/Step'}}
+        cause: {type: string, description: Absent if the target is reachable}
+        remedy: {type: string, description: Absent if the target is reachable}
+    Step:
+      type: object
+      properties:
+        stage: {type: string, enum: [name, network, published-port, virtual-ip, backends, path, keys, rule, listener, connection]}
+        status: {type: string, enum: [ok, warning, failed, unchecked]}
+        detail: {type: string}
     Whois:
       type: object
       properties:

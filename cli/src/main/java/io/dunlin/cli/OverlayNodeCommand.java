@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             FlowsCommand.class,
             TraceCommand.class,
             CaptureCommand.class,
+            ExplainCommand.class,
             PingCommand.class,
             NetcheckCommand.class,
             WhoisCommand.class,

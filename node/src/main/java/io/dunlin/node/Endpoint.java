@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.explain.Explainer;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.services.EndpointHealth;
 import io.dunlin.node.upkeep.RouteMonitor;
@@ -230,6 +231,23 @@ public final class Endpoint implements AutoCloseable {
     public Optional<String> refusal() {
         String holder = options.reservation().orElse(spec.name());
         return network.node().addresses().refusal(network.spec().name(), holder);
+    }
+
+    /**
+     * Finds out whether this endpoint's workload can reach a target, and if not, why. It connects to the target's
+     * backends and closes the connections at once, or sends them a one-byte datagram. It also probes the paths, and asks
+     * the backends' nodes about their rules and listeners. Blocks for up to five seconds.
+     *
+     * @param target {@code NAME:PORT[/udp]}, with the name or address of a service or an endpoint. A node stands for
+     *     its published port, as in {@link OverlayNode#explain}
+     * @throws IllegalArgumentException if the target has another form
+     * @throws IllegalStateException if the endpoint is closed
+     */
+    public Explanation explain(String target) throws InterruptedException {
+        if (!network.endpoints().contains(this)) {
+            throw new IllegalStateException("endpoint \"" + spec.name() + "\" is closed");
+        }
+        return new Explainer(network.node().view()).explain(NodeExplainAdapter.snapshot(network, this), target);
     }
 
     /** Returns the traffic counters for packets sent and received by the endpoint's workload. */

@@ -8,6 +8,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.policy.OutsideClients;
+import io.dunlin.node.policy.ServiceRules;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.services.GossipedPolicies;
 import io.dunlin.node.services.OutdatedNodes;
@@ -46,6 +47,9 @@ public final class NetworkPolicies {
     private final Map<Endpoint, OutsideClients> outsideClients = new HashMap<>();
     private @Nullable SortedSet<Row> learnedRows;
     private boolean isClosed;
+
+    /** Written under the node's lock. */
+    private volatile ServiceRules snapshot = ServiceRules.NONE;
 
     NetworkPolicies(NodeContext node, OverlayNetwork network) {
         this.node = node;
@@ -176,6 +180,7 @@ public final class NetworkPolicies {
      */
     void open() {
         node.policyStore().restore(network.spec().name(), gossiped);
+        snapshot = new ServiceRules(all());
         learn();
     }
 
@@ -252,7 +257,13 @@ public final class NetworkPolicies {
         guardAll();
     }
 
+    /** Returns the current policies. Lock-free. */
+    ServiceRules snapshot() {
+        return snapshot;
+    }
+
     private void guardAll() {
+        snapshot = new ServiceRules(all());
         network.endpoints().forEach(endpoint -> guards.update(endpoint, policiesOf(endpoint)));
     }
 

@@ -5,6 +5,7 @@ import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.capture.Captures;
+import io.dunlin.node.explain.NodeView;
 import io.dunlin.node.gateway.NodeGateway;
 import io.dunlin.node.identity.Identities;
 import io.dunlin.node.names.NodeDns;
@@ -91,6 +92,9 @@ final class NodeContext {
 
     /** The address allocator. Assigned once, before the node is attached to any network. */
     private volatile @Nullable AddressAuthority addresses;
+
+    /** The node as diagnostics see it. Assigned once, before the node is attached to any network. */
+    private volatile @Nullable NodeView view;
 
     /**
      * The forwarding table. Published with release semantics under the lock; workers read it with acquire semantics
@@ -302,6 +306,14 @@ final class NodeContext {
 
     void setAddressAuthority(AddressAuthority authority) {
         addresses = authority;
+    }
+
+    void setView(NodeView assembled) {
+        view = assembled;
+    }
+
+    NodeView view() {
+        return Objects.requireNonNull(view);
     }
 
     Object lock() {

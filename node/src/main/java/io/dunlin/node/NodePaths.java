@@ -66,7 +66,7 @@ public final class NodePaths {
             return Optional.empty();
         }
         if (path.kind() == PathStatus.Kind.DIRECT) {
-            CompletableFuture<Duration> roundTrip = node.prober().ping(name);
+            CompletableFuture<Duration> roundTrip = node.prober().ping(name, 0);
             try {
                 return await(roundTrip, timeout)
                         .map(time -> new PathStatus(name, path.kind(), null, path.address(), time));

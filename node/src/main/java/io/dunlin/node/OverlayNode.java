@@ -5,12 +5,15 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.node.addresses.AddressAuthority;
+import io.dunlin.node.explain.Explainer;
+import io.dunlin.node.explain.Responder;
 import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.mesh.MeshWarmUp;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.RowConsumer;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.queries.PeerQueries;
 import io.dunlin.node.records.GroupRecord;
 import io.dunlin.node.records.PolicyRecord;
 import io.dunlin.node.records.ServiceRecord;
@@ -186,6 +189,8 @@ public final class OverlayNode implements AutoCloseable {
                     new DerivedKeys(),
                     this::encryptPaths);
             this.flows = new NodeFlows(context, networks, cluster, managers);
+            context.setView(new NodeExplainAdapter(this, context, cluster));
+            cluster.queries().handle(PeerQueries.Topic.EXPLAIN, new Responder(context.view()));
             report.include(cluster::joinProblems);
             report.include(new NodeProblems(
                     this,
@@ -554,6 +559,17 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */
     public NodePaths paths() {
         return new NodePaths(context, cluster.traversal());
+    }
+
+    /**
+     * Finds out whether this host can reach a {@linkplain NetworkPorts published port}, and if not, why. It works like
+     * {@link Endpoint#explain}, which is the method for targets inside a network.
+     *
+     * @param target {@code HOST:PORT[/udp]}, where the host is the name or underlay address of a node
+     * @throws IllegalArgumentException if the target has another form
+     */
+    public Explanation explain(String target) throws InterruptedException {
+        return new Explainer(context.view()).explain(null, target);
     }
 
     private List<String> outdatedMembers() {

@@ -11,6 +11,7 @@ import io.dunlin.node.Caller;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.Explanation;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
@@ -151,6 +152,14 @@ public final class Overlay implements Closeable {
         } catch (IllegalArgumentException _) {
             return List.of(); // It is a name.
         }
+    }
+
+    /**
+     * Finds out whether the program can reach a target such as {@code db:5432} or {@code dns:53/udp}, and if not, why.
+     * Blocks for up to five seconds. See {@link Endpoint#explain}.
+     */
+    public Explanation explain(String target) throws InterruptedException {
+        return endpoint().explain(target);
     }
 
     /** Returns the program's address on the overlay. {@link #endpoint} lists both addresses of a dual-stack network. */

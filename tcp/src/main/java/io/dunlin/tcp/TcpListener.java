@@ -1,6 +1,7 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;
@@ -37,6 +38,10 @@ public final class TcpListener {
 
     public int port() {
         return port;
+    }
+
+    InetSocketAddress localAddress() {
+        return new InetSocketAddress((address == null ? new IpAddress(0, 0) : address).toInetAddress(), port);
     }
 
     boolean isAt(IpAddress local) {

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -436,6 +437,14 @@ public final class TcpStack {
     /** Returns whether a port has a listener, on any address. */
     public boolean isListening(int port) {
         return listeners.containsKey(port);
+    }
+
+    /** Returns the local addresses of the listeners. The wildcard address is {@code ::}. */
+    public List<InetSocketAddress> listeners() {
+        return listeners.values().stream()
+                .flatMap(List::stream)
+                .map(TcpListener::localAddress)
+                .toList();
     }
 
     /** Returns whether any port has a listener. */

@@ -2,6 +2,7 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,14 @@ public final class UdpPort {
                 || isAt(other.address.high(), other.address.low())
                 || other.isAt(address.high(), address.low());
         return overlaps && !(isShared && other.isShared);
+    }
+
+    boolean isConnected() {
+        return peer != null;
+    }
+
+    InetSocketAddress boundAddress() {
+        return new InetSocketAddress((address == null ? new IpAddress(0, 0) : address).toInetAddress(), port);
     }
 
     /** Ranks the ports that match a datagram: a connected port comes first, then one that is bound to an address. */

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -130,6 +131,14 @@ public final class UdpStack extends Flows {
             }
         }
         return false;
+    }
+
+    /** Returns the local addresses of the ports that are not connected. The wildcard for both IP versions is {@code ::}. */
+    public List<InetSocketAddress> listeners() {
+        return ports.all().stream()
+                .filter(port -> !port.isConnected())
+                .map(UdpPort::boundAddress)
+                .toList();
     }
 
     void remove(UdpPort port) {

@@ -6,13 +6,16 @@ import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.ExplainReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.NodeRequests.Explain;
 import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.api.request.SwarmRequests.GetSwarm;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.daemon.handlers.paths.ExplainHandler;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.swarm.SwarmHost;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -99,6 +103,7 @@ record AgentControl(
             }
         }
         routes.add(Route.of(ListEndpoints.class, this::listEndpoints));
+        routes.add(Route.of(Explain.class, this::explain).rejectingConflicts());
         if (swarm.isPresent()) {
             routes.add(Route.of(
                     GetSwarm.class, _ -> SwarmReply.of(membership.orElseThrow().status(), null)));
@@ -110,6 +115,13 @@ record AgentControl(
         return new Route(route.name(), route.kind(), _ -> {
             throw new BadInput(reason);
         });
+    }
+
+    /** The client is the application, unless the request names another. */
+    private ExplainReply explain(Explain request) throws IOException {
+        String from = Objects.requireNonNullElse(request.from(), endpoint.name());
+        return new ExplainHandler(node, new LocalNetworks(reload.networks(), JoinPolicy.STATIC))
+                .explain(new Explain(request.target(), from, request.network()));
     }
 
     private EndpointsReply listEndpoints(ListEndpoints request) {

@@ -21,6 +21,7 @@ import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
 import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
+import io.dunlin.daemon.api.request.NodeRequests.Explain;
 import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.api.request.NodeRequests.GetKeys;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
@@ -60,6 +61,7 @@ import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
 import io.dunlin.daemon.api.request.TokenRequests.RemoveToken;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.flows.FlowHandler;
+import io.dunlin.daemon.handlers.paths.ExplainHandler;
 import io.dunlin.daemon.handlers.paths.PathHandler;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
@@ -142,6 +144,8 @@ public final class Routes {
             var paths = new PathHandler(node);
             routes.addAll(
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
+            routes.add(Route.of(Explain.class, new ExplainHandler(node, networks)::explain)
+                    .rejectingConflicts());
             routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
             var flows = new FlowHandler(node, plane);
             routes.add(Route.of(ListFlows.class, flows::list));

@@ -10,6 +10,7 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.EngineApiReply;
+import io.dunlin.daemon.api.reply.ExplainReply;
 import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
@@ -180,6 +181,8 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Reachability", ReachabilityReply.class),
                         Map.entry("DialedPort", ReachabilityReply.Port.class),
                         Map.entry("Link", ReachabilityReply.Link.class),
+                        Map.entry("Explanation", ExplainReply.class),
+                        Map.entry("Step", ExplainReply.Step.class),
                         Map.entry("Ping", PingReply.class),
                         Map.entry("Probe", PingReply.Probe.class),
                         Map.entry("Netcheck", NetcheckReply.class),

@@ -29,7 +29,7 @@ public final class PathMtus {
     private volatile Runnable onRejected = () -> {};
 
     /** Returns the path MTU to a VTEP in bytes, or {@link #UNLIMITED} if none is known. Thread-safe. */
-    int mtuTo(long high, long low) {
+    public int mtuTo(long high, long low) {
         long[] table = slots;
         if (table.length == 0) {
             return UNLIMITED;

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -314,9 +315,10 @@ public final class PathProber implements ProbeStage.Prober {
     /**
      * Sends one probe to a node. Thread-safe.
      *
+     * @param size the IP packet size to pad the probe to, or 0 for no padding
      * @return the round-trip time. It never completes if there is no response, and the caller must then cancel it
      */
-    public CompletableFuture<Duration> ping(String peer) {
+    public CompletableFuture<Duration> ping(String peer, int size) {
         var result = new CompletableFuture<Duration>();
         agent.execute(() -> {
             if (paths == null || started == null) {
@@ -326,10 +328,16 @@ public final class PathProber implements ProbeStage.Prober {
             ProbeStage.Probe probe = paths.extraProbe(peer);
             if (probe != null) {
                 pings.add(probe, nanoClock.getAsLong(), result);
-                started.sendProbes(List.of(probe));
+                started.sendProbes(List.of(
+                        new ProbeStage.Probe(probe.to(), probe.discriminator(), probe.number(), probe.round(), size)));
             }
         });
         return result;
+    }
+
+    /** Returns the path MTUs that are worth probing below a size, in descending order. */
+    public static IntStream commonMtusBelow(int size) {
+        return SizeSearch.commonMtusBelow(size);
     }
 
     /**

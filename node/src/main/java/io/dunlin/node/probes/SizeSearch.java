@@ -65,10 +65,13 @@ final class SizeSearch {
     SizeSearch(int interfaceMtu) {
         this.sizes = interfaceMtu > MAX_LINK_MTU
                 ? new int[0]
-                : IntStream.concat(
-                                IntStream.of(interfaceMtu),
-                                Arrays.stream(COMMON_MTUS).filter(size -> size < interfaceMtu))
+                : IntStream.concat(IntStream.of(interfaceMtu), commonMtusBelow(interfaceMtu))
                         .toArray();
+    }
+
+    /** Returns the candidate MTUs below a size, in descending order. */
+    static IntStream commonMtusBelow(int size) {
+        return Arrays.stream(COMMON_MTUS).filter(mtu -> mtu < size);
     }
 
     /**

@@ -21,7 +21,11 @@ class ClientPortsTest {
                    1: 0000000000000000FFFF00000200000A:9C45 0000000000000000FFFF00000300000A:1538 01 IPv4-mapped
                 """.lines().toList();
         var addresses = List.of(IpAddress.parse("10.0.0.2"), IpAddress.parse("fd00::2"));
-        assertThat(ClientPorts.parse(lines, addresses, ByteOrder.LITTLE_ENDIAN))
+        List<KernelSocket> sockets = lines.stream()
+                .flatMap(line -> KernelSocket.parse(line, ByteOrder.LITTLE_ENDIAN).stream())
+                .toList();
+
+        assertThat(ClientPorts.among(sockets, addresses))
                 .containsExactlyInAnyOrder(0x9C41, 0x9C44, 0x9C45);
     }
 }

@@ -4,9 +4,11 @@ import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
 import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
 import static io.dunlin.daemon.api.request.Operation.Kind.STREAM;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import io.dunlin.daemon.api.reply.EngineApiReply;
+import io.dunlin.daemon.api.reply.ExplainReply;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.daemon.api.reply.NetcheckReply;
@@ -76,6 +78,19 @@ public final class NodeRequests {
      */
     @Operation(name = "ping", kind = COMMAND)
     public record Ping(String target, @Nullable String timeout) implements Request<PingReply> {}
+
+    /**
+     * Follows a connection attempt, and returns what happens at each stage.
+     *
+     * @param target {@code NAME:PORT[/udp]}
+     * @param from the local endpoint that connects, or null for a temporary one, or for an agent's own
+     * @param network the client's network, or null for the one that has the target
+     */
+    @Operation(name = "explain", kind = COMMAND)
+    public record Explain(
+            @JsonProperty(required = true) String target,
+            @Nullable String from,
+            @Nullable String network) implements Request<ExplainReply> {}
 
     /**
      * Repeats the dial-back check, and returns its result with advice.

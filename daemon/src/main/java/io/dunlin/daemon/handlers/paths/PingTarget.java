@@ -78,7 +78,7 @@ record PingTarget(String description, List<String> nodes) {
         return known.stream().filter(each -> each.matches(text, address)).toList();
     }
 
-    private static Optional<IpAddress> address(String text) {
+    static Optional<IpAddress> address(String text) {
         try {
             return Optional.of(IpAddress.parse(text));
         } catch (IllegalArgumentException _) {

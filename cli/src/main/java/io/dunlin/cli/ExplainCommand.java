@@ -1,0 +1,66 @@
+package io.dunlin.cli;
+
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ExplainReply;
+import io.dunlin.daemon.api.request.NodeRequests.Explain;
+import io.dunlin.daemon.errors.ExitCode;
+import java.io.IOException;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code overlay-node explain}: says why a client can or cannot reach a target. */
+@Command(
+        name = "explain",
+        description = {
+            "Say why a client cannot reach a service, an endpoint or a published port.",
+            "Makes a real connection attempt, prints one line for each stage, and ends with the cause and its fix. Run it"
+                    + " on the client's node. Exits with 0 only if the target is reachable."
+        },
+        footer = {
+            "  overlay-node explain --from api.1 db:5432",
+            "  overlay-node explain dns:53/udp",
+            "  overlay-node explain host2:8080    # a published port"
+        })
+final class ExplainCommand extends ClientCommand {
+    @Parameters(
+            paramLabel = "NAME:PORT[/udp]",
+            description = "The name or address of a service, an endpoint or a node, and a port.")
+    private String target = "";
+
+    @Option(
+            names = "--from",
+            paramLabel = "ENDPOINT",
+            description = "Connect from this local endpoint or task. Default: an agent's own, or else a temporary one.")
+    private @Nullable String from;
+
+    @Option(
+            names = "--network",
+            paramLabel = "NAME",
+            description = "Connect from this network. Default: the one that has the target.")
+    private @Nullable String network;
+
+    private boolean isReachable;
+
+    @Override
+    Output execute(ControlClient node) throws IOException {
+        ExplainReply reply = node.send(new Explain(target, from, network));
+        isReachable = reply.verdict().equals(ExplainReply.REACHABLE);
+        var lines = new ArrayList<String>();
+        for (ExplainReply.Step step : reply.steps()) {
+            lines.add(String.format("%-14s  %-9s  %s", step.stage().replace('-', ' '), step.status(), step.detail()));
+        }
+        lines.add(reply.verdict() + (reply.cause() == null ? "" : ": " + reply.cause()));
+        if (reply.remedy() != null) {
+            lines.add("fix: " + reply.remedy());
+        }
+        return new Output(reply, lines);
+    }
+
+    @Override
+    int exitCode() {
+        return isReachable ? ExitCode.OK : ExitCode.FAILED;
+    }
+}
