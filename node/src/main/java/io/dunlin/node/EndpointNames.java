@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.explain.LocalCauses;
 import io.dunlin.tcp.sockets.Names;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -34,6 +35,13 @@ record EndpointNames(OverlayNetwork network, String endpoint) implements Names {
                         .findFirst())
                 .or(() -> findInZone(host))
                 .orElseGet(() -> resolveOnHost(host));
+    }
+
+    @Override
+    public Optional<String> causeOfMissing(String host) {
+        return network.isIsolated(endpoint)
+                ? Optional.of("endpoint " + endpoint + " is isolated")
+                : new LocalCauses(network.node().view(), network.spec()).ofMissingName(host);
     }
 
     private Optional<List<IpAddress>> findLocal(String host) {

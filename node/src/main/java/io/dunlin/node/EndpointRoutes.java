@@ -1,7 +1,10 @@
 package io.dunlin.node;
 
+import io.dunlin.node.explain.LocalCauses;
+import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.sockets.Routes;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Optional;
 
 /**
  * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
@@ -13,6 +16,12 @@ record EndpointRoutes(OverlayNetwork network, EndpointOptions options) implement
         return options.hasGateway()
                 || options.isAnsweredAnywhere()
                 || network.spec().subnetOf(address).isPresent();
+    }
+
+    @Override
+    public Optional<String> causeOf(TcpFailure failure, IpAddress from, IpAddress to, int port) {
+        var causes = new LocalCauses(network.node().view(), network.spec());
+        return failure == TcpFailure.REFUSED ? causes.ofRefusal(from, to, port) : causes.ofTimeout(to);
     }
 
     @Override

@@ -136,8 +136,9 @@ public final class Overlay implements Closeable {
                 .flatMap(zone -> zone.addressesOf(name))
                 .orElseGet(() -> literal(name));
         if (found.isEmpty()) {
-            throw new UnknownHostException(name + ": no running endpoint or service in network "
-                    + network().spec().name() + " has this name");
+            String problem = "no running endpoint or service in network "
+                    + network().spec().name() + " has this name";
+            throw endpoint().socketHost().unknownHost(name, problem);
         }
         var addresses = new ArrayList<InetAddress>();
         for (IpAddress each : found) {

@@ -140,7 +140,14 @@ final class LockedConnection implements WritableByteChannel {
         return isWritable;
     }
 
-    void requireNoFailure() throws IOException {
+    /** Throws if the connection attempt has failed. */
+    void requireNoConnectFailure() throws IOException {
+        if (failure != null) {
+            throw host.tcpSockets().exceptionFor(failure, tcp);
+        }
+    }
+
+    private void requireNoFailure() throws IOException {
         if (failure != null) {
             throw failure.toException();
         }

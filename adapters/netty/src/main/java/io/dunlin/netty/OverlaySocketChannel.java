@@ -430,7 +430,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
         private void finishConnect(ConnectAttempt attempt, LockedConnection current) {
             try {
-                current.requireNoFailure();
+                current.requireNoConnectFailure();
             } catch (IOException e) {
                 failConnect(annotateConnectException(e, attempt.remote()));
                 return;

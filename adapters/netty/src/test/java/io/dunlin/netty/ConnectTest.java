@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.ServiceSpec;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -69,6 +70,15 @@ class ConnectTest {
 
     private ChannelFuture connect(String name, int port) {
         return overlay.client(new Inbox()).connect(name, port).awaitUninterruptibly();
+    }
+
+    @Test
+    void aRefusalNamesItsCauseIfTheNodeKnowsIt() throws IOException {
+        overlay.nodes().getFirst().networks().getFirst().service(ServiceSpec.named("idle"));
+
+        assertThat(connect("idle", 80).cause())
+                .isInstanceOf(ConnectException.class)
+                .hasMessageStartingWith("Connection refused: service idle has no backends: idle/");
     }
 
     @Test

@@ -23,11 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client sees when a policy denies it: the same as for a closed port, instead of a timeout. */
+/** What a client sees when a policy denies it: the same exception as for a closed port, instead of a timeout. */
 @Timeout(30)
 class DeniedConnectTest {
     private static final int ALLOWED = 80;
     private static final int DENIED = 81;
+    private static final String REFUSAL =
+            "Connection refused: no access rule of service db allows endpoint first to use port 81/tcp";
 
     private EndpointPair pair;
     private SelectorProvider client;
@@ -55,10 +57,10 @@ class DeniedConnectTest {
                 SocketChannel channel = client.openSocketChannel()) {
             assertThatThrownBy(() -> pair.first().socketFactory().createSocket(server, DENIED))
                     .isInstanceOf(ConnectException.class)
-                    .hasMessageContaining("Connection refused");
+                    .hasMessage(REFUSAL);
             assertThatThrownBy(() -> channel.connect(new InetSocketAddress(server, DENIED)))
                     .isInstanceOf(ConnectException.class)
-                    .hasMessageContaining("Connection refused");
+                    .hasMessage(REFUSAL);
             assertThat(pair.network().policies().denied("db"))
                     .as("no SYN was repeated")
                     .isEqualTo(2);

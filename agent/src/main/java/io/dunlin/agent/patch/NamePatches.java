@@ -70,7 +70,7 @@ final class NamePatches implements PatchGroup {
             return null;
         }
         Optional<List<InetAddress>> found = names.lookup(name);
-        return found.isEmpty() || Caller.isAgent() ? null : OverlayNames.inPreferredOrder(name, found.get());
+        return found.isEmpty() || Caller.isAgent() ? null : names.resolved(name, found.get());
     }
 
     private static @Nullable Boolean isReachable(

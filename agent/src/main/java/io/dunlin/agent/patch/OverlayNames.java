@@ -29,6 +29,14 @@ final class OverlayNames {
         return found.isEmpty() ? found : Optional.of(named(name, found.get()));
     }
 
+    /** Returns the addresses that {@link #lookup} has found as the JDK would, or throws if there are none. */
+    InetAddress[] resolved(String name, List<InetAddress> addresses) throws UnknownHostException {
+        if (addresses.isEmpty()) {
+            throw overlay.sockets().unknownHost(name, "the name has no address on the overlay network");
+        }
+        return inPreferredOrder(name, addresses);
+    }
+
     /** Returns the endpoint's own preferred address, with its name. */
     InetAddress localHost() throws UnknownHostException {
         List<InetAddress> own = new ArrayList<>();
@@ -70,10 +78,8 @@ final class OverlayNames {
         }
         preferred.addAll(others);
         if (preferred.isEmpty()) {
-            throw new UnknownHostException(name
-                    + (addresses.isEmpty()
-                            ? ": the name has no address on the overlay network"
-                            : ": the name has only IPv6 addresses, and java.net.preferIPv4Stack is set"));
+            throw new UnknownHostException(
+                    name + ": the name has only IPv6 addresses, and java.net.preferIPv4Stack is set");
         }
         return preferred.toArray(new InetAddress[0]);
     }

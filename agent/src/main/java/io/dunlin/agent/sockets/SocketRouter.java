@@ -90,7 +90,7 @@ final class SocketRouter {
             return requested;
         }
         if (found.get().isEmpty()) {
-            throw new UnknownHostException(name + ": this overlay name currently has no address");
+            throw overlay.sockets().unknownHost(name, "this overlay name currently has no address");
         }
         InetAddress named =
                 InetAddress.getByAddress(name, found.get().getFirst().getAddress());

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.nio.routing.HostFirewall;
+import io.dunlin.tcp.sockets.Names;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,9 +70,31 @@ class OverlayNamesTest {
 
     @Test
     void aNameWithoutAddressesIsUnknown() {
-        assertThatExceptionOfType(UnknownHostException.class)
-                .isThrownBy(() -> OverlayNames.inPreferredOrder("web", List.of()))
-                .withMessage("web: the name has no address on the overlay network");
+        var zone = new Names() {
+            @Override
+            public List<IpAddress> find(String host) {
+                return List.of();
+            }
+
+            @Override
+            public Optional<String> causeOfMissing(String host) {
+                return Optional.of("service web has no backends");
+            }
+        };
+        var device = new MemoryDevice("web", 1450);
+        try (var sockets =
+                new SocketHost("web", device, List.of(IpAddress.of(IPV4)), zone, System::nanoTime, new Random(1))) {
+            var withSockets = new OverlayNames(new ClaimsEveryName() {
+                @Override
+                public SocketHost sockets() {
+                    return sockets;
+                }
+            });
+
+            assertThatExceptionOfType(UnknownHostException.class)
+                    .isThrownBy(() -> withSockets.resolved("web", List.of()))
+                    .withMessage("web: the name has no address on the overlay network: service web has no backends");
+        }
     }
 
     @Test
@@ -78,7 +103,7 @@ class OverlayNamesTest {
         assertThat(names.nameOf(IpAddress.parse("10.0.0.9").toInetAddress())).isEqualTo("10.0.0.9");
     }
 
-    private static final class ClaimsEveryName implements Overlay {
+    private static class ClaimsEveryName implements Overlay {
         @Override
         public SocketHost sockets() {
             throw new UnsupportedOperationException();

@@ -139,7 +139,7 @@ public final class NonBlockingSocket {
             TcpFailure failure = attempt.failure();
             // A reset does not fail the attempt, because the peer may have sent data between the handshake and the RST.
             if (failure != null && failure != TcpFailure.RESET) {
-                throw failure.toException();
+                throw host.tcpSockets().exceptionFor(failure, attempt);
             }
             isConnected = true;
             publish();

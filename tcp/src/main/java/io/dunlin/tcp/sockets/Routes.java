@@ -1,6 +1,8 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.TcpFailure;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Optional;
 
 /**
  * Provides reachability information to a {@link SocketHost}, so that connecting to an unreachable address fails fast.
@@ -18,5 +20,13 @@ public interface Routes {
      */
     default boolean isUnassigned(IpAddress address) {
         return false;
+    }
+
+    /**
+     * Returns why a connection attempt has failed, if that is known. Called with the socket stack's lock held, and must
+     * not block.
+     */
+    default Optional<String> causeOf(TcpFailure failure, IpAddress from, IpAddress to, int port) {
+        return Optional.empty();
     }
 }

@@ -277,9 +277,15 @@ public final class SocketHost implements AutoCloseable {
     public InetAddress resolve(String host) throws UnknownHostException {
         List<IpAddress> found = names.find(host);
         if (found.isEmpty()) {
-            throw new UnknownHostException(host + ": name not found in any network of this endpoint");
+            throw unknownHost(host, "name not found in any network of this endpoint");
         }
         return InetAddress.getByAddress(host, found.getFirst().toInetAddress().getAddress());
+    }
+
+    /** Returns the exception for a name without addresses. If the cause is known, it follows the problem. Does not block. */
+    public UnknownHostException unknownHost(String host, String problem) {
+        return new UnknownHostException(host + ": " + problem
+                + names.causeOfMissing(host).map(cause -> ": " + cause).orElse(""));
     }
 
     /** Resolves the address through the overlay network's DNS, unless it is already resolved. */

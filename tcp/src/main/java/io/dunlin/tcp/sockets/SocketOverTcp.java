@@ -223,7 +223,7 @@ final class SocketOverTcp extends SocketImpl {
             // A reset does not fail the connect: the handshake completed, and the peer may have sent data before the
             // RST.
             if (failure != null && failure != TcpFailure.RESET) {
-                throw failure.toException();
+                throw host.tcpSockets().exceptionFor(failure, attempt);
             }
             return true;
         } catch (InterruptedIOException e) {

@@ -3,6 +3,7 @@ package io.dunlin.tcp.sockets;
 import io.dunlin.tcp.GroupAddresses;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpListener;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.PortBindings.Binding;
@@ -10,6 +11,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
 import java.util.function.IntFunction;
@@ -194,6 +197,15 @@ public final class TcpSockets {
         } finally {
             host.unlock();
         }
+    }
+
+    /** Returns the JDK's exception for a failed connection attempt. If the cause is known, it follows the message. */
+    public IOException exceptionFor(TcpFailure failure, TcpConnection attempt) {
+        IOException plain = failure.toException();
+        Optional<String> cause = plain instanceof ConnectException
+                ? routes.causeOf(failure, attempt.localAddress(), attempt.remoteAddress(), attempt.remotePort())
+                : Optional.empty();
+        return cause.isEmpty() ? plain : new ConnectException(plain.getMessage() + ": " + cause.get());
     }
 
     /**

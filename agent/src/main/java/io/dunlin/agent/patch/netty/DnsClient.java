@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -32,9 +33,13 @@ final class DnsClient {
             List.of("doResolve", "doResolveAll", "resolveHostsFileEntry", "resolveHostsFileEntries");
 
     private final Function<String, Optional<List<InetAddress>>> names;
+    private final BiFunction<String, String, UnknownHostException> unknownHost;
 
-    DnsClient(Function<String, Optional<List<InetAddress>>> names) {
+    DnsClient(
+            Function<String, Optional<List<InetAddress>>> names,
+            BiFunction<String, String, UnknownHostException> unknownHost) {
         this.names = names;
+        this.unknownHost = unknownHost;
     }
 
     /** Returns whether the class, named in the JVM's internal form, is the resolver. */
@@ -89,8 +94,9 @@ final class DnsClient {
     private @Nullable Object rejectEmpty(Object[] values) throws UnknownHostException {
         List<InetAddress> addresses = all(values);
         if (addresses != null && addresses.isEmpty()) {
-            throw new UnknownHostException(values[1] + ": the name has no address of type " + addressTypes(values[0])
-                    + " on the overlay network");
+            throw unknownHost.apply(
+                    String.valueOf(values[1]),
+                    "the name has no address of type " + addressTypes(values[0]) + " on the overlay network");
         }
         return null;
     }

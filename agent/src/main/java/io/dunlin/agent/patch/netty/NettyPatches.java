@@ -7,9 +7,11 @@ import io.dunlin.agent.patch.bytecode.JavaBase;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,12 @@ public final class NettyPatches {
      * Makes Netty's DNS clients answer for overlay names.
      *
      * @param names returns the addresses of an overlay name, which may be none, and is empty for any other name
+     * @param unknownHost creates the exception for a name and a problem
      */
-    public void activate(Function<String, Optional<List<InetAddress>>> names) {
-        hookClass.connect(new DnsClient(names).hooks());
+    public void activate(
+            Function<String, Optional<List<InetAddress>>> names,
+            BiFunction<String, String, UnknownHostException> unknownHost) {
+        hookClass.connect(new DnsClient(names, unknownHost).hooks());
     }
 
     private static boolean isTarget(@Nullable ClassLoader loader, String name) {

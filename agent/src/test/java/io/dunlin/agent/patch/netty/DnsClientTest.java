@@ -48,7 +48,9 @@ class DnsClientTest {
     }
 
     private static @Nullable Object call(int hook, Types types, String name) throws IOException {
-        var client = new DnsClient(asked -> Optional.ofNullable(NAMES.get(asked)));
+        var client = new DnsClient(
+                asked -> Optional.ofNullable(NAMES.get(asked)),
+                (asked, problem) -> new UnknownHostException(asked + ": " + problem));
         return client.hooks().get(hook).call(new Object[] {new Resolver(types), name});
     }
 }
