@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.util.function.Consumer;
-import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +23,10 @@ public record ForwardingSpec(
     public ForwardingSpec {
         if (target != null && target.port() == 0) {
             throw new BadInput(
-                    "\"to\" \"" + target.host() + "\": the port is missing: expected an address such as web:80");
+                    "target \"" + target.host() + "\": the port is missing: expected an address such as web:80");
         }
         if (isUdp && (listen == null || target == null)) {
-            throw new BadInput("\"udp\" needs both \"listen\" and \"to\"");
+            throw new BadInput("UDP forwarding needs both a listen address and a target");
         }
     }
 
@@ -39,10 +38,10 @@ public record ForwardingSpec(
      * @throws BadInput if either address is invalid
      */
     public static ForwardingSpec parse(@Nullable String listen, @Nullable String target, boolean isUdp) {
-        return new ForwardingSpec(port("listen", listen), port("to", target), isUdp);
+        return new ForwardingSpec(port("listen address", listen), port("target", target), isUdp);
     }
 
-    private static @Nullable HostPort port(String field, @Nullable String text) {
+    private static @Nullable HostPort port(String role, @Nullable String text) {
         if (text == null) {
             return null;
         }
@@ -51,7 +50,8 @@ public record ForwardingSpec(
                     ? new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), Integer.parseInt(text))
                     : TypedAddress.parse(text, 0);
         } catch (IllegalArgumentException e) {
-            throw new BadInput("\"" + field + "\" " + e.getMessage(), e);
+            String problem = String.valueOf(e.getMessage());
+            throw new BadInput(role + (problem.startsWith("\"") ? " " : ": ") + problem, e);
         }
     }
 
@@ -67,10 +67,9 @@ public record ForwardingSpec(
             if (isUdp && listen != null && target != null) {
                 return new ForwardedUdpPort(listen, target, endpoint, errors);
             }
-            SocketFactory overlay = endpoint.socketFactory();
             return new ForwardedPort(
                     listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
-                    target == null ? new SocksProxy(overlay) : Dialer.to(target, overlay),
+                    dialer(endpoint),
                     endpoint.socketHost().budget(),
                     errors);
         } catch (IOException e) {
@@ -78,7 +77,15 @@ public record ForwardingSpec(
                     e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
                             ? ": choose another port, or 0 for any free port"
                             : "";
-            throw new BadInput((listen == null ? "" : "\"listen\" \"" + listen + "\": ") + OneLine.of(e) + hint, e);
+            throw new BadInput((listen == null ? "" : "listen address \"" + listen + "\": ") + OneLine.of(e) + hint, e);
         }
+    }
+
+    private Dialer dialer(Endpoint endpoint) {
+        if (target == null) {
+            return new SocksProxy(endpoint.socketFactory());
+        }
+        // A forwarded port may have many clients, and an explanation for each failure would load the backends' nodes.
+        return listen == null ? Dialer.explaining(target, endpoint) : Dialer.to(target, endpoint.socketFactory());
     }
 }

@@ -220,12 +220,12 @@ class ForwardTest extends NodeUnderControl {
         int taken;
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             taken = other.getLocalPort();
-            refuses(String.valueOf(taken), "web:80", "\"listen\" \"127.0.0.1:" + taken + "\": Address already in use");
+            refuses(String.valueOf(taken), "web:80", "listen address \"127.0.0.1:" + taken + "\": Address already in use");
         }
-        refuses("nowhere.invalid:0", "web:80", "\"listen\" \"nowhere.invalid:0\": unknown host nowhere.invalid");
-        refuses("0", "web", "\"to\" \"web\": the port is missing: expected an address such as web:80");
-        refuses("0", "web:many", "\"to\" \"web:many\": the port is not a number");
-        refuses("99999", "web:80", "\"listen\" invalid port 99999: expected 0 to 65535");
+        refuses("nowhere.invalid:0", "web:80", "listen address \"nowhere.invalid:0\": unknown host nowhere.invalid");
+        refuses("0", "web", "target \"web\": the port is missing: expected an address such as web:80");
+        refuses("0", "web:many", "target \"web:many\": the port is not a number");
+        refuses("99999", "web:80", "listen address: invalid port 99999: expected 0 to 65535");
         assertThat(ask("{\"ask\":\"endpoints\"}\n")).doesNotContain("forward");
     }
 
