@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainNamespaceTest {
     private static final String HTTPD = "-- busybox httpd -f -p ";
+    /** Each poll costs both nodes some work, so faster polling would delay the tasks that it waits for. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     @TempDir
     static Path directory;
@@ -43,6 +46,7 @@ class ExplainNamespaceTest {
         manage("endpoint attach --network backend --name client --netns "
                 + lab().namespaces().path(lab().host(1).workload()));
         serve("web --network backend --publish 8080:80 " + HTTPD + "80");
+        awaitOutput("--from client web:80", 0, "reachable");
         serve("shy --network backend --port 80 " + HTTPD + "127.0.0.1:80");
         serve("typo --network backend --port 80:81 " + HTTPD + "80");
         serve("sick --network backend --health-cmd false --health-interval 1s --health-retries 1"
@@ -50,7 +54,6 @@ class ExplainNamespaceTest {
         serve("vault --network backend --allow-from api:80 " + HTTPD + "80");
         serve("far --network other " + HTTPD + "80");
         serve("logs --network backend -- socat -u UDP-RECV:514 /dev/null");
-        awaitOutput("--from client web:80", 0, "reachable");
     }
 
     @AfterAll
@@ -101,7 +104,11 @@ class ExplainNamespaceTest {
     private static String awaitOutput(String line, int code, String part) {
         await(() -> explain(line) + lab().logTails(), () -> {
             MemoryCommands.Result result = explain(line);
-            return result.code() == code && result.out().contains(part);
+            boolean isReached = result.code() == code && result.out().contains(part);
+            if (!isReached) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+            return isReached;
         });
         return assertOutput(line, code, part);
     }
@@ -129,7 +136,7 @@ class ExplainNamespaceTest {
                 .contains("overlay-node service ps sick");
         awaitOutput("--from client far:80", 1, "unreachable: far is in another network, other");
         assertOutput("--network other far:80", 2, "name a client with --from", "not attachable");
-        assertOutput("--from client logs:515/udp", 1, "which listens on 514", "refused a datagram");
+        assertOutput("--from client logs:515/udp", 1, "nothing listens on port 515/udp", "which listens on 514");
     }
 
     @Test

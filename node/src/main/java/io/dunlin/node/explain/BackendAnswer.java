@@ -41,6 +41,7 @@ record BackendAnswer(
         NONE
     }
 
+    @SuppressWarnings("EnumOrdinal") // MessagesTest pins the codes.
     Bytes encode() {
         RecordWriter out = new RecordWriter()
                 .number(access.ordinal(), 1)

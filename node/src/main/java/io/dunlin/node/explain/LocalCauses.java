@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Names the cause of a failure for the exceptions of an endpoint's sockets. It uses only what this node knows, and is
- * lock-free, because it runs on event loops and under the lock of the socket stack.
+ * Names the cause of a failure for the exceptions of an endpoint's sockets. It uses only what this node knows, and never
+ * waits, because it runs on event loops and under the lock of the socket stack.
  */
 public record LocalCauses(NodeView node, NetworkSpec network) {
     private int vni() {

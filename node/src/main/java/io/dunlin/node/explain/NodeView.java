@@ -59,7 +59,7 @@ public interface NodeView {
 
     Optional<PeerStatus> peer(String node);
 
-    /** Says that a node is down or has no working path, if that is already known. Lock-free. */
+    /** Says that a node is down or has no working path, if that is already known. Does not block. */
     Optional<String> outage(String node);
 
     /** Returns the name of the node, which may be this one, that has the given name or underlay address. */

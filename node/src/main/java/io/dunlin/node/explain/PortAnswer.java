@@ -22,6 +22,7 @@ record PortAnswer(
         return !service.isEmpty();
     }
 
+    @SuppressWarnings("EnumOrdinal") // MessagesTest pins the codes.
     Bytes encode() {
         return new RecordWriter()
                 .number(vni, Query.VNI_BYTES)

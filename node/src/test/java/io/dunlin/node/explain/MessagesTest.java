@@ -49,6 +49,17 @@ class MessagesTest {
     }
 
     @Test
+    void constantsKeepTheirCodes() {
+        assertThat(Access.values())
+                .startsWith(Access.OPEN, Access.ALLOWED, Access.AUDITED, Access.DENIED, Access.ISOLATED);
+        assertThat(Listener.values())
+                .startsWith(
+                        Listener.UNKNOWN, Listener.LISTENING, Listener.LOOPBACK, Listener.OTHER_ADDRESS, Listener.NONE);
+        assertThat(Outcome.values())
+                .startsWith(Outcome.SKIPPED, Outcome.ACCEPTED, Outcome.REFUSED, Outcome.SILENT, Outcome.ERROR);
+    }
+
+    @Test
     void aServiceNameCannotCarryACommand() {
         var answer = new PortAnswer(4096, "db; reboot", 80, false, true, Outcome.REFUSED);
 
