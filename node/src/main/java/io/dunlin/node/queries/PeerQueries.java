@@ -31,7 +31,10 @@ public final class PeerQueries {
     public static final int MAX_ANSWER_BYTES = 256 << 10;
 
     /** The number of queries that the node answers at a time. Further ones are refused. */
-    static final int MAX_RUNNING = 8;
+    static final int MAX_RUNNING = 32;
+
+    /** The share of one sender, which therefore cannot keep the node from answering others. */
+    static final int MAX_RUNNING_PER_SENDER = 8;
 
     /** The subject of a query. The position of a constant is its code on the wire. */
     public enum Topic {
@@ -66,6 +69,7 @@ public final class PeerQueries {
     private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private final Semaphore slots = new Semaphore(MAX_RUNNING);
+    private final Map<String, Integer> runningBySender = new ConcurrentHashMap<>();
 
     /**
      * Creates an instance without handlers.
@@ -173,13 +177,20 @@ public final class PeerQueries {
         if (handler == null) {
             return refusal(query, "its version does not support this query");
         }
+        // A query is counted only after its verification, so that nobody can use up another node's share.
+        int running = runningBySender.merge(query.from(), 1, Integer::sum);
         try {
+            if (running > MAX_RUNNING_PER_SENDER) {
+                return query.response(Kind.BUSY, Bytes.EMPTY);
+            }
             return query.response(Kind.ANSWER, handler.answer(query.from(), query.content()));
         } catch (IOException e) {
             return refusal(query, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             errors.record("queries", e);
             return refusal(query, "it failed to answer; see its log");
+        } finally {
+            runningBySender.computeIfPresent(query.from(), (_, count) -> count == 1 ? null : count - 1);
         }
     }
 

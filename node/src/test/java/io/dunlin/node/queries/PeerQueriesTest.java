@@ -116,6 +116,25 @@ class PeerQueriesTest {
     }
 
     @Test
+    void aSenderThatHasUsedItsShareLeavesRoomForOthers() {
+        PeerQueries c = node("c", "c");
+        var answers = new ArrayList<CompletableFuture<Bytes>>();
+        // Each handler asks again before it returns, so all of them are running at the same time.
+        b.handle(Topic.EXPLAIN, (_, _) -> {
+            answers.add(ask(a, "b", Topic.EXPLAIN));
+            answers.add(ask(c, "b", Topic.FLOWS));
+            return Bytes.EMPTY;
+        });
+
+        assertThat(ask(a, "b", Topic.EXPLAIN)).isCompleted();
+
+        assertThat(answers).hasSize(2 * PeerQueries.MAX_RUNNING_PER_SENDER);
+        assertThat(answers.getFirst().exceptionNow()).hasMessageContaining("too many");
+        assertThat(answers.get(1)).isCompletedWithValue(Bytes.utf8("c asked why"));
+        assertThat(ask(a, "b", Topic.FLOWS)).isCompleted();
+    }
+
+    @Test
     void aQueryWithoutAResponseTimesOut() {
         assertThat(a.ask("absent", Topic.FLOWS, Bytes.EMPTY, Duration.ZERO))
                 .failsWithin(LONG)
