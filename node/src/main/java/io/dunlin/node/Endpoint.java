@@ -238,8 +238,8 @@ public final class Endpoint implements AutoCloseable {
      * backends and closes the connections at once, or sends them a one-byte datagram. It also probes the paths, and asks
      * the backends' nodes about their rules and listeners. Blocks for up to five seconds.
      *
-     * @param target {@code NAME:PORT[/udp]}, with the name or address of a service or an endpoint. A node stands for
-     *     its published port, as in {@link OverlayNode#explain}
+     * @param target {@code NAME:PORT[/udp]}, with the name or address of a service or an endpoint. For a published
+     *     port, use {@link OverlayNode#explain}
      * @throws IllegalArgumentException if the target has another form
      * @throws IllegalStateException if the endpoint is closed
      */

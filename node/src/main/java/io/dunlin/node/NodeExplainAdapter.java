@@ -1,10 +1,15 @@
 package io.dunlin.node;
 
+import io.dunlin.gossip.Member;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.node.explain.EspCounts;
 import io.dunlin.node.explain.LocalEndpoint;
 import io.dunlin.node.explain.NodeView;
+import io.dunlin.node.explain.Responder;
 import io.dunlin.node.identity.Identity;
+import io.dunlin.node.multicast.RateLimit;
 import io.dunlin.node.path.PathMtus;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.platform.MemoryPlatform;
@@ -35,8 +40,16 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
             DropReason.NO_SECURITY_ASSOCIATION,
             DropReason.SECURITY_ASSOCIATION_USED_UP,
             DropReason.ESP_UNKNOWN_SPI,
-            DropReason.ESP_NOT_AUTHENTIC,
-            DropReason.ESP_REPLAYED);
+            DropReason.ESP_NOT_AUTHENTIC);
+
+    /** The number of connections per second, and in a burst, that other nodes' queries can make this node open. */
+    private static final int MAX_ATTEMPTS = 10;
+
+    static Responder responder(NodeContext context) {
+        var attempts = new RateLimit(MAX_ATTEMPTS, MAX_ATTEMPTS);
+        return new Responder(
+                context.view(), () -> attempts.tryAcquire(1, context.nanoClock().getAsLong()));
+    }
 
     static LocalEndpoint snapshot(OverlayNetwork network, Endpoint endpoint) {
         NodeContext context = network.node();
@@ -141,7 +154,10 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
     public Optional<String> outage(String peer) {
         ClusterMember member = context.member();
         if (member != null && !member.isAlive(peer)) {
-            return Optional.of("node " + peer + " is down");
+            boolean isSuspected = member.member(peer)
+                    .filter(each -> each.state() == Member.State.SUSPECT)
+                    .isPresent();
+            return Optional.of("node " + peer + (isSuspected ? " is not responding" : " is down"));
         }
         PeerPath direct = context.prober().paths().get(peer);
         PeerPath.State state = cluster.traversal().state(peer, direct == null ? PeerPath.State.UNKNOWN : direct.state());
@@ -157,7 +173,8 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
         node.peers().all().forEach(peer -> names.put(peer.name().toLowerCase(Locale.ROOT), peer.name()));
         Stream.of(name(), "localhost", Loopback.IPV4, Loopback.IPV6, context.dataPath(), context.reachedAt())
                 .forEach(own -> names.put(own.toString().toLowerCase(Locale.ROOT), name()));
-        return Optional.ofNullable(names.get(text.toLowerCase(Locale.ROOT)));
+        // Gossip accepts any name, and this one ends up in commands that operators paste.
+        return Optional.ofNullable(names.get(text.toLowerCase(Locale.ROOT))).filter(LegalName::isLegal);
     }
 
     @Override
@@ -214,11 +231,17 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
     }
 
     @Override
-    public long keyDrops() {
+    public EspCounts espCounts(String peer) {
         Map<DropReason, Long> drops = node.stats().drops();
-        return KEY_DROPS.stream()
+        long dropped = KEY_DROPS.stream()
                 .mapToLong(reason -> drops.getOrDefault(reason, 0L))
                 .sum();
+        synchronized (context.lock()) {
+            IpAddress vtep = context.peers().vtepOf(peer);
+            return vtep == null
+                    ? new EspCounts(0, 0, dropped)
+                    : new EspCounts(node.encryption().sentTo(vtep), node.encryption().receivedFrom(vtep), dropped);
+        }
     }
 
     @Override

@@ -6,8 +6,8 @@ import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.explain.Explainer;
-import io.dunlin.node.explain.Responder;
 import io.dunlin.node.keys.ClusterKeys;
+import io.dunlin.node.keys.NodeEncryption;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.mesh.MeshWarmUp;
 import io.dunlin.node.peers.ClusterMember;
@@ -190,7 +190,7 @@ public final class OverlayNode implements AutoCloseable {
                     this::encryptPaths);
             this.flows = new NodeFlows(context, networks, cluster, managers);
             context.setView(new NodeExplainAdapter(this, context, cluster));
-            cluster.queries().handle(PeerQueries.Topic.EXPLAIN, new Responder(context.view()));
+            cluster.queries().handle(PeerQueries.Topic.EXPLAIN, NodeExplainAdapter.responder(context));
             report.include(cluster::joinProblems);
             report.include(new NodeProblems(
                     this,
@@ -570,6 +570,11 @@ public final class OverlayNode implements AutoCloseable {
      */
     public Explanation explain(String target) throws InterruptedException {
         return new Explainer(context.view()).explain(null, target);
+    }
+
+    /** Returns the node's security associations. The caller must hold the lock. */
+    NodeEncryption encryption() {
+        return networks.encryption();
     }
 
     private List<String> outdatedMembers() {

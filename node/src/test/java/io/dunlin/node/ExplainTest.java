@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +154,34 @@ class ExplainTest {
     }
 
     @Test
+    void anEndpointWithTheNameOfItsNode() throws Exception {
+        NetworkSpec other = NetworkSpec.named("other").vni(7).subnet("10.7.0.0/24");
+        nodes.b.network(other).attach(EndpointSpec.named("b").sockets());
+        await(() -> ExplainNodes.view(nodes.a).networkWith("b").isPresent());
+
+        assertFails(explain("b:80"), Stage.NETWORK, "b is in another network, other", "--network other");
+
+        Explanation withoutClient = nodes.a.explain("b:80");
+        assertThat(withoutClient.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(withoutClient.remedy()).contains("overlay-node explain --network other b:80");
+    }
+
+    @Test
+    void backendsWithOnlyTheClientsSecondIpVersion() throws Exception {
+        Endpoint both = nodes.onA.attach(EndpointSpec.named("both").sockets());
+        assertThat(both.spec().addresses()).hasSize(2);
+        nodes.listen(
+                nodes.onB.attach(EndpointSpec.named("six.1")
+                        .address("fd00::66")
+                        .service("six")
+                        .sockets()),
+                80);
+        nodes.service(ServiceSpec.named("six").dnsRoundRobin());
+
+        assertReachable(both.explain("six:80"));
+    }
+
+    @Test
     void anotherIpVersion() throws Exception {
         nodes.onB.attach(EndpointSpec.named("six").address("fd00::6").sockets());
         nodes.settle();
@@ -233,6 +262,26 @@ class ExplainTest {
         assertReachable(explain("db.1:80"));
 
         assertFails(explain("db.1:80"), Stage.CONNECTION, "timed out, although db.1 listens", "backlog");
+    }
+
+    @Test
+    void anotherPeersWrongKeyIsNotBlamed() throws Exception {
+        OverlayNode c = nodes.start("c", 3, 0);
+        await(() -> c.pools().networks().size() == 1);
+        OverlayNetwork onC = c.network(nodes.onA.spec());
+        Endpoint noisy = onC.attach(EndpointSpec.named("noisy").sockets());
+        await(() -> onC.peers().count() == 2
+                && nodes.onB.peers().count() == 2
+                && c.keyProtection().size() == 2);
+        c.associate(Associations.with(nodes.address(2), 0x8000_0011, 0x8000_0022));
+        nodes.own(nodes.db.serverSocketFactory().createServerSocket(80, 1));
+        assertReachable(explain("db.1:80"));
+        assertReachable(explain("db.1:80"));
+        var noise = new FutureTask<>(() -> noisy.explain("db.1:80"));
+        Thread.ofPlatform().daemon().start(noise);
+
+        assertFails(explain("db.1:80"), Stage.CONNECTION, "timed out, although db.1 listens", "backlog");
+        assertFails(noise.get(), Stage.KEYS, "node b drops the packets", "stats");
     }
 
     @Test
@@ -384,7 +433,7 @@ class ExplainTest {
         nodes.listen(nodes.db, 80);
         for (String target : List.of(own, far)) {
             assertReachable(timed(() -> nodes.a.explain(target)));
-            assertReachable(explain(target));
+            assertThat(explain(target).verdict()).isEqualTo(Verdict.UNKNOWN);
         }
 
         nodes.allow(AccessPolicy.allowFrom("api"));
@@ -398,6 +447,39 @@ class ExplainTest {
         for (String target : List.of(own, far)) {
             assertThat(nodes.a.explain(target).cause().orElseThrow()).contains("no healthy backend");
         }
+    }
+
+    @Test
+    void aPublishedPortIsDialedAtTheAddressThatWasAskedFor() throws Exception {
+        nodes.service(DB);
+        nodes.listen(nodes.db, 80);
+        int hidden = publish(nodes.onA, "127.0.0.1", FreePort.find(), 80);
+        int shown = publish(nodes.onA, nodes.address(1), FreePort.find(), 80);
+
+        assertReachable(nodes.a.explain("localhost:" + hidden));
+        assertReachable(nodes.a.explain("a:" + shown));
+        for (String target : List.of("a:" + hidden, "localhost:" + shown)) {
+            assertFails(nodes.a.explain(target), Stage.PUBLISHED_PORT, "refused", "to which the port is bound");
+        }
+    }
+
+    @Test
+    void anotherNodeCannotChooseTheSuggestedRule() throws Exception {
+        nodes.service(DB);
+        nodes.allow(AccessPolicy.allowFrom("api"));
+        int port = publish(nodes.onA, nodes.address(1), FreePort.find(), 80);
+        publish(nodes.onB, nodes.address(2), port, 22);
+
+        assertThat(nodes.a.explain("b:" + port).remedy()).contains("on node b, run: overlay-node explain b:" + port);
+    }
+
+    private int publish(OverlayNetwork network, String address, int port, int target) throws IOException {
+        nodes.own(network.ports()
+                .open(
+                        "db",
+                        PublishedPort.parse(address + ":" + port + ":" + target).getFirst()));
+        nodes.settle();
+        return port;
     }
 
     @Test

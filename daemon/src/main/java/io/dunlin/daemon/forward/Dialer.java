@@ -3,7 +3,6 @@ package io.dunlin.daemon.forward;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.Explanation;
-import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Verdict;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
@@ -53,9 +52,7 @@ public interface Dialer {
     private static IOException withCause(IOException failure, HostPort target, Endpoint endpoint) {
         try {
             Explanation explanation = endpoint.explain(target.toString());
-            // A node's name would be explained as a published port, which is not what was dialed.
-            boolean isAboutOverlay = explanation.steps().stream().noneMatch(step -> step.stage() == Stage.PUBLISHED_PORT);
-            if (isAboutOverlay && explanation.verdict() == Verdict.UNREACHABLE) {
+            if (explanation.verdict() == Verdict.UNREACHABLE) {
                 // The socket's own message may already end with a less precise cause.
                 String message = String.valueOf(failure.getMessage());
                 int end = message.indexOf(": ", (target + ": ").length());

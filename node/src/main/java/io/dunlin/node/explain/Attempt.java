@@ -1,5 +1,6 @@
 package io.dunlin.node.explain;
 
+import io.dunlin.node.host.HostSockets.NamespaceRunner;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -45,11 +46,6 @@ record Attempt(Outcome outcome, String error) {
         ERROR
     }
 
-    /** Opens a kernel socket in some network namespace. */
-    private interface Namespace {
-        <T> T call(Callable<T> code) throws IOException;
-    }
-
     private interface Exchange {
         void run() throws IOException;
     }
@@ -68,7 +64,7 @@ record Attempt(Outcome outcome, String error) {
         if (!source.hasNamespace()) {
             return SKIPPED;
         }
-        var namespace = new Namespace() {
+        var namespace = new NamespaceRunner() {
             @Override
             public <T> T call(Callable<T> code) throws IOException {
                 return node.callInNamespace(source.spec().place(), code);
@@ -113,7 +109,7 @@ record Attempt(Outcome outcome, String error) {
     }
 
     private static void withKernel(
-            Namespace namespace,
+            NamespaceRunner namespace,
             @Nullable InetSocketAddress local,
             InetSocketAddress remote,
             Port port,

@@ -14,11 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rule the rule that allows the flow, if there is one
  * @param otherPorts some further ports on which the backend listens, and which the source may use
- * @param keyDrops the lowest 16 bits of the node's count of packets with a missing or wrong key, or 0 if the network is
- *     not encrypted. Only a change has a meaning
+ * @param counts the node's encrypted traffic with the asking node, or zeros if the network is not encrypted
  */
 record BackendAnswer(
-        Access access, @Nullable AccessRule rule, Listener listener, List<Integer> otherPorts, int keyDrops) {
+        Access access, @Nullable AccessRule rule, Listener listener, List<Integer> otherPorts, EspCounts counts) {
     static final int MAX_OTHER_PORTS = 8;
 
     /** What the rules do with the flow. The position of a constant is its code on the wire. */
@@ -47,7 +46,9 @@ record BackendAnswer(
                 .number(access.ordinal(), 1)
                 .string(rule == null ? "" : rule.toString())
                 .number(listener.ordinal(), 1)
-                .number(keyDrops, Short.BYTES)
+                .number(counts.sent(), Short.BYTES)
+                .number(counts.received(), Short.BYTES)
+                .number(counts.dropped(), Short.BYTES)
                 .number(otherPorts.size(), 1);
         otherPorts.forEach(port -> out.number(port, Short.BYTES));
         return out.bytes();
@@ -58,7 +59,7 @@ record BackendAnswer(
         Access access = Query.readConstant(in, Access.values());
         AccessRule rule = parseRule(in.string());
         Listener listener = Query.readConstant(in, Listener.values());
-        int keyDrops = (int) in.number(Short.BYTES);
+        var counts = new EspCounts(in.number(Short.BYTES), in.number(Short.BYTES), in.number(Short.BYTES));
         long count = in.number(1);
         if (count > MAX_OTHER_PORTS) {
             return Optional.empty();
@@ -69,7 +70,7 @@ record BackendAnswer(
         }
         return in.isMalformed()
                 ? Optional.empty()
-                : Optional.of(new BackendAnswer(access, rule, listener, List.copyOf(ports), keyDrops));
+                : Optional.of(new BackendAnswer(access, rule, listener, List.copyOf(ports), counts));
     }
 
     private static @Nullable AccessRule parseRule(String text) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows a connection attempt, and reports each stage:
  * <ol>
- *   <li>Resolve the name in the source's network. If it is a node's instead, {@link PublishedPortCheck} takes over.
+ *   <li>Resolve the name in the source's network. If only a node has it, {@link PublishedPortCheck} takes over.
  *   <li>Check that the source may use its network.
  *   <li>{@link ServiceCheck} applies the port mapping of a virtual IP, and selects the backends.
  *   <li>For each of them, {@link FlowCheck} makes a real attempt, probes the path, and asks the backend's node about
@@ -56,12 +56,6 @@ public record Explainer(NodeView node) {
                 : target.resolve(source.network(), node.directory()).orElse(null);
         if (source != null && addresses != null) {
             follow(source, target, addresses, report);
-            return report.finish();
-        }
-        Optional<String> owner =
-                node.nodeCalled(target.literal().map(IpAddress::toString).orElse(target.host()));
-        if (owner.isPresent()) {
-            new PublishedPortCheck(node, owner.get(), target, report).run();
         } else {
             addUnresolved(source, target, report);
         }
@@ -146,6 +140,7 @@ public record Explainer(NodeView node) {
                         .remoteEndpoints(Objects.requireNonNull(network.vni()).value())
                         .stream()
                         .filter(each -> each.isHeld()
+                                && LegalName.isLegal(each.node())
                                 && (each.name().equalsIgnoreCase(host)
                                         || host.equalsIgnoreCase(each.name() + "." + network.name()))))
                 .findFirst()
@@ -167,8 +162,20 @@ public record Explainer(NodeView node) {
         } catch (ExecutionException | TimeoutException e) {
             unknown += " (other networks could not be searched: " + Objects.requireNonNullElse(e.getCause(), e) + ")";
         }
+        // Nodes come last, because the endpoint of an agent or an Overlay has the name of its node.
+        Optional<String> owner =
+                node.nodeCalled(target.literal().map(IpAddress::toString).orElse(host));
         Optional<String> problem = node.clusterProblem();
-        if (problem.isPresent()) {
+        if (owner.isPresent() && source == null) {
+            new PublishedPortCheck(node, owner.get(), target, report).run();
+        } else if (owner.isPresent()) {
+            // A connection from the host would prove nothing, because the endpoint may have no way out of its network.
+            report.unchecked(Stage.NAME, host + " is node " + owner.get());
+            report.doubt(
+                    "connections from an endpoint to a host are not followed",
+                    "test the published port on a node that is not an agent, without --from or --network: overlay-node"
+                            + " explain " + target);
+        } else if (problem.isPresent()) {
             report.fail(
                     Stage.NAME,
                     unknown + ", and " + problem.get(),
@@ -176,6 +183,11 @@ public record Explainer(NodeView node) {
         } else if (target.literal().isPresent() || LegalName.mayBeExternal(host)) {
             report.unchecked(Stage.NAME, unknown);
             report.doubt(host + " is not part of the overlay", "test external hosts from the workload, as with curl");
+        } else if (source == null) {
+            report.unchecked(Stage.NAME, unknown);
+            report.doubt(
+                    unknown,
+                    "check the name with \"overlay-node service ls\"; in a swarm, select its network with --network");
         } else {
             report.fail(
                     Stage.NAME,
@@ -188,8 +200,8 @@ public record Explainer(NodeView node) {
     private static void addOtherNetwork(@Nullable LocalEndpoint source, Target target, String other, Report report) {
         String cause = target.host() + " is in another network, " + other;
         if (source == null) {
-            report.add(Stage.NETWORK, Status.FAILED, "the host itself is not in that network");
-            report.conclude(Verdict.UNREACHABLE, cause, "overlay-node explain --network " + other + " " + target);
+            report.unchecked(Stage.NETWORK, "there is no client in that network");
+            report.doubt(cause, "overlay-node explain --network " + other + " " + target);
         } else {
             String client = source.spec().name();
             report.add(
@@ -210,7 +222,7 @@ public record Explainer(NodeView node) {
                 .filter(network -> target.resolve(network, node.directory()).isPresent())
                 .map(NetworkSpec::name)
                 .findFirst();
-        if (attached.isPresent()) {
+        if (attached.isPresent() || target.literal().isPresent()) {
             return attached;
         }
         // The search is only a hint, so it must not wait for managers that have no quorum.

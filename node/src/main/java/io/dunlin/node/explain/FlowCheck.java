@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>That node says what its rules decide, and what listens.
  * </ul>
  *
- * <p>Probes are not encrypted. If they get through and the attempt does not, the drop counters of both nodes show
+ * <p>Probes are not encrypted. If they get through and the attempt does not, the counters of both nodes show
  * whether the keys are at fault. Not thread-safe.
  */
 final class FlowCheck {
-    /** How long the attempt waits for the answer, whose drop counter should precede it. */
+    /** How long the attempt waits for the answer, whose counters should precede it. */
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
     private static final Duration SECOND_QUERY_TIMEOUT = Duration.ofSeconds(1);
@@ -53,7 +53,7 @@ final class FlowCheck {
      */
     Report run(IpAddress to, Port port, @Nullable Future<PathCheck> probing, ExecutorService threads)
             throws InterruptedException {
-        long ownDrops = node.keyDrops();
+        EspCounts before = node.espCounts(peer);
         Future<Reply<BackendAnswer>> asking = threads.submit(() -> flow.ask(node, Reply.TIMEOUT));
         Futures.awaitUpTo(asking, HEAD_START);
         Attempt attempt = Attempt.from(node, flow.source(), to, port, Attempt.timeoutOf(port));
@@ -62,7 +62,7 @@ final class FlowCheck {
         Reply<BackendAnswer> reply = Futures.resultOf(asking);
 
         addPath(path, roundTrip, reply);
-        addKeys(roundTrip, reply, ownDrops);
+        addKeys(roundTrip, reply, before);
         var backend = new BackendStages(node, flow, reply, attempt.isAccepted());
         backend.addTo(report);
         addConnection(attempt, attempt.describe(to, port), backend);
@@ -164,28 +164,34 @@ final class FlowCheck {
         }
     }
 
-    private void addKeys(Attempt roundTrip, Reply<BackendAnswer> reply, long ownDrops) throws InterruptedException {
+    private void addKeys(Attempt roundTrip, Reply<BackendAnswer> reply, EspCounts before) throws InterruptedException {
         if (!isEncrypted()) {
             report.ok(Stage.KEYS, isLocal() ? "none are needed within a node" : "the network is not encrypted");
         } else if (roundTrip.isAnswered()) {
             report.ok(Stage.KEYS, "encrypted packets pass in both directions");
         } else if (report.hasFailed() || roundTrip.outcome() != Outcome.SILENT) {
             report.unchecked(Stage.KEYS, "no encrypted packet has made the round trip");
-        } else if (hasDropped(reply)) {
+        } else {
+            addLostRoundTrip(farCountsSince(reply), node.espCounts(peer).since(before));
+        }
+    }
+
+    private void addLostRoundTrip(EspCounts far, EspCounts own) {
+        if (far.hasRejected(own)) {
             failKeys(peer);
-        } else if (node.keyDrops() != ownDrops) {
+        } else if (own.hasRejected(far) || (own.dropped() != 0 && own.sent() == 0)) {
             failKeys(node.name());
         } else {
             report.unchecked(Stage.KEYS, "no encrypted packet has made the round trip, but none was seen to be rejected");
         }
     }
 
-    /** Returns whether the backend's node has rejected packets since its first answer. */
-    private boolean hasDropped(Reply<BackendAnswer> first) throws InterruptedException {
+    /** Returns what the backend's node has counted since its first answer. */
+    private EspCounts farCountsSince(Reply<BackendAnswer> first) throws InterruptedException {
         BackendAnswer before = first.answer();
         BackendAnswer after =
                 before == null ? null : flow.ask(node, SECOND_QUERY_TIMEOUT).answer();
-        return before != null && after != null && after.keyDrops() != before.keyDrops();
+        return before == null || after == null ? EspCounts.NONE : after.counts().since(before.counts());
     }
 
     private void failKeys(String dropping) {

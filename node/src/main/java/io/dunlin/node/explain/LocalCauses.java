@@ -46,17 +46,21 @@ public record LocalCauses(NodeView node, NetworkSpec network) {
                         .map(backend -> BackendStages.denial(rules, client, backend, port)));
     }
 
-    /** Returns why a TCP connection to an address got no response. */
+    /** Returns why a TCP connection to an address got no response, if that holds for every node it may have gone to. */
     public Optional<String> ofTimeout(IpAddress to) {
         Stream<String> nodes = ServiceState.at(node, vni(), to)
                 .map(service -> service.service().backends().stream()
                         .filter(backend -> backend.state() == Backend.State.HEALTHY)
                         .map(Backend::node))
                 .orElseGet(() -> node.identity(vni(), to).stream().map(Identity::node));
-        return nodes.filter(peer -> !peer.isEmpty() && !peer.equals(node.name()))
-                .distinct()
-                .flatMap(peer -> node.outage(peer).stream())
-                .findFirst();
+        List<String> peers = nodes.distinct().toList();
+        return peers.stream().allMatch(peer -> outage(peer).isPresent())
+                ? peers.stream().findFirst().flatMap(this::outage)
+                : Optional.empty();
+    }
+
+    private Optional<String> outage(String peer) {
+        return peer.isEmpty() || peer.equals(node.name()) ? Optional.empty() : node.outage(peer);
     }
 
     /** Returns why a name has no address. */
@@ -64,7 +68,7 @@ public record LocalCauses(NodeView node, NetworkSpec network) {
         return ServiceState.behind(node, network, host)
                 .flatMap(ServiceState::whyUnhealthy)
                 .or(() -> node.networks().stream()
-                        .filter(other -> !other.equals(network) && isDefined(other, host))
+                        .filter(other -> !isDefined(network, host) && isDefined(other, host))
                         .map(other -> host + " is in another network, " + other.name())
                         .findFirst());
     }

@@ -59,10 +59,10 @@ public interface NodeView {
 
     Optional<PeerStatus> peer(String node);
 
-    /** Says that a node is down or has no working path, if that is already known. Does not block. */
+    /** Says that a node is down, suspected or without a working path, if that is known. Takes no lock of the node. */
     Optional<String> outage(String node);
 
-    /** Returns the name of the node, which may be this one, that has the given name or underlay address. */
+    /** Returns the legal name of the node, which may be this one, that has the given name or underlay address. */
     Optional<String> nodeCalled(String nameOrAddress);
 
     /** Returns a node's underlay address, or empty if it cannot be dialed. */
@@ -93,8 +93,8 @@ public interface NodeView {
     /** Returns whether key rotation has agreed on keys with a node. */
     boolean hasKeysWith(String node);
 
-    /** Returns the number of packets that this node has dropped for a missing or wrong key. */
-    long keyDrops();
+    /** Returns this node's counts of the encrypted traffic with another. */
+    EspCounts espCounts(String node);
 
     // Kernel sockets.
 

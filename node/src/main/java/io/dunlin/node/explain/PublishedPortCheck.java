@@ -7,6 +7,7 @@ import io.dunlin.node.Explanation.Verdict;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.explain.Attempt.Outcome;
 import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.tcp.Loopback;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Connect to the host port. The routing mesh accepts a client before it reaches a backend, so that is not enough.
  *   <li>Ask the node which service is behind the port. Another node also tries to reach that service.
- *   <li>Unless that has succeeded, follow the traffic from this node's own ingress endpoint to the service.
+ *   <li>Unless that has succeeded, follow the traffic from this node's own ingress endpoint to the service, if this node
+ *       publishes the same port.
  * </ol>
  *
  * @param owner the name of the node whose port it is
@@ -59,12 +61,15 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
         return owner.equals(node.name());
     }
 
+    /** Returns the address that a client of the target would use, which need not be the one that is bound. */
     private IpAddress dialedAddress(IpAddress ofNode) {
-        return target.literal()
-                .or(() -> ownPort()
-                        .filter(_ -> isOwn())
-                        .flatMap(open -> Optional.ofNullable(open.port().address())))
-                .orElse(ofNode);
+        if (target.host().equalsIgnoreCase("localhost")) {
+            return ownPort()
+                    .flatMap(open -> Optional.ofNullable(open.port().address()))
+                    .filter(Loopback::is)
+                    .orElse(Loopback.IPV4);
+        }
+        return target.literal().orElse(ofNode);
     }
 
     private Optional<OpenPort> ownPort() {
@@ -153,6 +158,10 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
             report.ok(Stage.CONNECTION, "node " + owner + " has reached a backend of service " + name);
             return;
         }
+        if (!isPublishedHere(answer)) {
+            addUnconfirmed(answer, isClosed);
+            return;
+        }
         ServiceState service = ServiceState.named(node, answer.vni(), name).orElse(null);
         LocalEndpoint ingress = node.endpoint(answer.vni(), EndpointRecord.ingressName(node.name()))
                 .orElse(null);
@@ -182,6 +191,26 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
             report.conclude(Verdict.UNREACHABLE, "node " + owner + " has not opened the port", runThere());
         } else if (new Attempt(answer.outcome(), "").hasFailed(port) && !isExplained) {
             report.fail(Stage.CONNECTION, "node " + owner + " cannot reach service " + name, runThere());
+        }
+    }
+
+    /** Another node must not be able to choose the service and the port for which this node suggests a rule. */
+    private boolean isPublishedHere(PortAnswer answer) {
+        return Responder.findPort(node, answer.vni(), target.port())
+                .filter(open ->
+                        open.service().equals(answer.service()) && open.port().target() == answer.target())
+                .filter(open -> open.port().isOnHost() == answer.isHostMode())
+                .isPresent();
+    }
+
+    private void addUnconfirmed(PortAnswer answer, boolean isClosed) {
+        report.unchecked(Stage.BACKENDS, "this node does not publish the same port, so it does not follow the traffic");
+        if (isClosed) {
+            report.conclude(Verdict.UNREACHABLE, "node " + owner + " has not opened the port", runThere());
+        } else if (new Attempt(answer.outcome(), "").hasFailed(target.port())) {
+            report.fail(Stage.CONNECTION, "node " + owner + " cannot reach service " + answer.service(), runThere());
+        } else {
+            report.doubt("the service behind the port was not checked", runThere());
         }
     }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,12 +31,15 @@ import java.util.stream.Stream;
  *   <li>The source must be an endpoint of the asking node, and the backend a local endpoint of the same network. All
  *       other queries get the same refusal, so they do not reveal what exists.
  *   <li>Listeners are revealed only on ports that the rules open to that source.
- *   <li>A published port is revealed only to a node that has an endpoint in its network.
+ *   <li>A published port is revealed only to a node that has an endpoint in its network, and never if it is bound
+ *       to loopback.
  * </ul>
  *
+ * @param mayConnect limits the rate of the connections that this node opens for others
  * @param sourceTimeout how long to wait for the announcement of a source, which its query may overtake
  */
-public record Responder(NodeView node, Duration sourceTimeout) implements PeerQueries.Handler {
+public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sourceTimeout)
+        implements PeerQueries.Handler {
     private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(2);
     /** It leaves the asking node enough time to find the cause of a failure. */
     private static final Duration PORT_ATTEMPT_TIMEOUT = Duration.ofMillis(1500);
@@ -51,8 +55,8 @@ public record Responder(NodeView node, Duration sourceTimeout) implements PeerQu
         }
     }
 
-    public Responder(NodeView node) {
-        this(node, SOURCE_TIMEOUT);
+    public Responder(NodeView node, BooleanSupplier mayConnect) {
+        this(node, mayConnect, SOURCE_TIMEOUT);
     }
 
     @Override
@@ -73,16 +77,16 @@ public record Responder(NodeView node, Duration sourceTimeout) implements PeerQu
         if (source == null || backend == null) {
             throw new IOException("it does not know both endpoints");
         }
-        int keyDrops = backend.network().isEncrypted() ? (int) (node.keyDrops() & 0xffff) : 0;
+        EspCounts counts = backend.network().isEncrypted() ? node.espCounts(from) : EspCounts.NONE;
         RuleCheck check = checkRules(flow, flow.port().number());
         Access access = backend.isIsolated() && !source.isIngress() ? Access.ISOLATED : accessOf(check);
         if (access == Access.ISOLATED || access == Access.DENIED) {
-            return new BackendAnswer(access, null, Listener.UNKNOWN, List.of(), keyDrops);
+            return new BackendAnswer(access, null, Listener.UNKNOWN, List.of(), counts);
         }
         Optional<List<Bound>> sockets = socketsOf(backend, flow.port());
         Listener listener = sockets.map(all -> listenerOf(all, flow)).orElse(Listener.UNKNOWN);
         List<Integer> others = listener == Listener.NONE ? otherPorts(sockets.orElseThrow(), flow) : List.of();
-        return new BackendAnswer(access, check.rule(), listener, others, keyDrops);
+        return new BackendAnswer(access, check.rule(), listener, others, counts);
     }
 
     private Optional<Identity> sourceOf(String from, Query.OfBackend flow) throws IOException {
@@ -176,7 +180,7 @@ public record Responder(NodeView node, Duration sourceTimeout) implements PeerQu
         for (NetworkSpec network : node.networks()) {
             int vni = Objects.requireNonNull(network.vni()).value();
             OpenPort open = findPort(node, vni, port).orElse(null);
-            if (open != null && (isOwnQuery || hasEndpoint(from, vni))) {
+            if (open != null && (isOwnQuery || (hasEndpoint(from, vni) && !isPrivate(open)))) {
                 return new PortAnswer(
                         vni,
                         open.service(),
@@ -184,7 +188,7 @@ public record Responder(NodeView node, Duration sourceTimeout) implements PeerQu
                         open.port().isOnHost(),
                         open.numbers().contains(port.number()),
                         // This node's own explanation goes on to make its own attempts.
-                        isOwnQuery ? Attempt.Outcome.SKIPPED : attempt(vni, open));
+                        isOwnQuery || !mayConnect.getAsBoolean() ? Attempt.Outcome.SKIPPED : attempt(vni, open));
             }
         }
         return PortAnswer.NONE;
@@ -196,6 +200,14 @@ public record Responder(NodeView node, Duration sourceTimeout) implements PeerQu
                 .filter(open -> open.port().published() == port.number()
                         || open.numbers().contains(port.number()))
                 .findFirst();
+    }
+
+    /** A loopback address is private unless it is the node's own, as in a cluster that runs on one host. */
+    private boolean isPrivate(OpenPort open) {
+        IpAddress bound = open.port().address();
+        return bound != null
+                && bound.toInetAddress().isLoopbackAddress()
+                && node.addressOf(node.name()).filter(bound::equals).isEmpty();
     }
 
     private boolean hasEndpoint(String peer, int vni) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Follows traffic from a local endpoint to a service or to other endpoints, from the virtual IP on. */
 record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
-    /** The number of backends that are checked. A node answers this many queries at a time. */
+    /** The number of backends that are checked. A node answers this many queries of one sender at a time. */
     private static final int MAX_FLOWS = 8;
 
     /** Follows the traffic to a virtual IP. */
@@ -51,7 +51,12 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
 
     /** Follows the traffic that goes straight to some of a service's backends. */
     void toBackends(ServiceState service, List<Backend> backends, Port port) throws InterruptedException {
-        follow(addBackends(service, backends, source.spec().addresses().getFirst(), port), Flow::address, port);
+        List<IpAddress> own = source.spec().addresses();
+        IpAddress like = own.stream()
+                .filter(address -> addressesOf(backends, address).findAny().isPresent())
+                .findFirst()
+                .orElse(own.getFirst());
+        follow(addBackends(service, backends, like, port), Flow::address, port);
     }
 
     /** Follows the traffic to endpoints of any kind. */

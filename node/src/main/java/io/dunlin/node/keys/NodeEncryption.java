@@ -78,6 +78,22 @@ public final class NodeEncryption {
         return isNeeded.getAsBoolean() ? configured.and(derived) : configured;
     }
 
+    /** Returns a number that changes when a packet is encrypted for a VTEP. */
+    public long sentTo(IpAddress vtep) {
+        return associations().outbound().stream()
+                .filter(each -> each.vtep().equals(vtep))
+                .mapToLong(each -> each.sa().used())
+                .sum();
+    }
+
+    /** Returns a number that changes when an authentic packet arrives from a VTEP. */
+    public long receivedFrom(IpAddress vtep) {
+        return associations().inbound().stream()
+                .filter(each -> each.vtep().equals(vtep))
+                .mapToLong(each -> each.sa().highestReceived())
+                .sum();
+    }
+
     /**
      * Returns the active security associations, including their keys, formatted as rows of Wireshark's ESP SA table.
      *

@@ -17,7 +17,7 @@ public final class RateLimit {
     /** The time by which everything granted so far would have been used up at the sustained rate. */
     private final AtomicLong busyUntil = new AtomicLong(UNUSED);
 
-    RateLimit(int perSecond, int burst) {
+    public RateLimit(int perSecond, int burst) {
         this.nanosPerUnit = TimeUnit.SECONDS.toNanos(1) / perSecond;
         this.burstNanos = burst * nanosPerUnit;
     }

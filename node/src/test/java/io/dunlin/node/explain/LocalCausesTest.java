@@ -90,6 +90,16 @@ class LocalCausesTest {
         assertThat(sockets.unknownHost("nobody", "not found")).hasMessage("nobody: not found");
     }
 
+    @Test
+    void aNameOfThisNetworkIsNotSaidToBeInAnother() throws IOException {
+        nodes.a
+                .network(NetworkSpec.named("third").vni(8).subnet("10.8.0.0/24"))
+                .attach(EndpointSpec.named("client").sockets());
+
+        assertThat(new LocalCauses(ExplainNodes.view(nodes.a), nodes.onA.spec()).ofMissingName("client"))
+                .isEmpty();
+    }
+
     @Tag("slow")
     @Test
     void aTimeoutNamesADeadNode() throws IOException {
@@ -98,8 +108,13 @@ class LocalCausesTest {
             IpAddress db = IpAddress.parse("10.0.0.3");
             assertThat(causes.ofTimeout(db)).isEmpty();
 
+            cut.onA.attach(EndpointSpec.named("db.2").service("db").sockets());
+            cut.service(ServiceSpec.named("db").vip("10.0.0.80"));
+
             cut.blockEverything();
 
+            await(() -> causes.ofTimeout(db).equals(Optional.of("node b is not responding")));
+            assertThat(causes.ofTimeout(IpAddress.parse("10.0.0.80"))).isEmpty();
             await(() -> causes.ofTimeout(db).equals(Optional.of("node b is down")));
         }
     }

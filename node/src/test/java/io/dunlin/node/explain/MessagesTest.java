@@ -42,8 +42,9 @@ class MessagesTest {
 
     @Test
     void answersKeepTheirFormat() {
-        var backend = new BackendAnswer(Access.ALLOWED, AccessRule.parse("api"), Listener.NONE, List.of(80), 258);
-        check(backend, backend.encode(), "01 03617069 04 0102 01 0050", BackendAnswer::decode);
+        var backend = new BackendAnswer(
+                Access.ALLOWED, AccessRule.parse("api"), Listener.NONE, List.of(80), new EspCounts(3, 4, 258));
+        check(backend, backend.encode(), "01 03617069 04 0003 0004 0102 01 0050", BackendAnswer::decode);
         var port = new PortAnswer(4096, "db", 80, false, true, Outcome.REFUSED);
         check(port, port.encode(), "001000 026462 0050 00 01 02", PortAnswer::decode);
     }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ExplainNodes;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.explain.BackendAnswer.Access;
 import io.dunlin.node.explain.BackendAnswer.Listener;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -33,7 +35,7 @@ class ResponderTest {
     @BeforeAll
     static void start() throws IOException {
         nodes = new ExplainNodes(191);
-        responder = new Responder(ExplainNodes.view(nodes.b), Duration.ZERO);
+        responder = new Responder(ExplainNodes.view(nodes.b), () -> true, Duration.ZERO);
         for (int port : List.of(80, 443, 9000)) {
             nodes.listen(nodes.db, port);
         }
@@ -97,6 +99,32 @@ class ResponderTest {
             assertThat(PortAnswer.decode(responder.answer("a", query)).map(PortAnswer::service))
                     .contains("web");
             assertThat(PortAnswer.decode(responder.answer("c", query))).contains(PortAnswer.NONE);
+        }
+    }
+
+    @Test
+    void beyondItsRateLimitTheNodeAnswersWithoutConnecting() throws IOException {
+        nodes.onB.attach(EndpointSpec.named("app.1").service("app").sockets());
+        nodes.service(ServiceSpec.named("app"));
+        var limited = new Responder(ExplainNodes.view(nodes.b), () -> false);
+        PublishedPort port = PublishedPort.parse(nodes.address(2) + ":18213:80").getFirst();
+        Bytes query = new Query.OfPublishedPort(new Port(IpProtocol.TCP, 18_213)).encode();
+        try (var _ = nodes.onB.ports().open("app", port)) {
+            assertThat(PortAnswer.decode(responder.answer("a", query)).map(PortAnswer::outcome))
+                    .contains(Attempt.Outcome.REFUSED);
+            assertThat(PortAnswer.decode(limited.answer("a", query)).map(PortAnswer::outcome))
+                    .contains(Attempt.Outcome.SKIPPED);
+        }
+    }
+
+    @Test
+    void aPortOnLoopbackIsRevealedOnlyToItsOwnNode() throws IOException {
+        PublishedPort port = PublishedPort.parse("127.0.0.1:18212:80").getFirst();
+        Bytes query = new Query.OfPublishedPort(new Port(IpProtocol.TCP, 18_212)).encode();
+        try (var _ = nodes.onB.ports().open("web", port)) {
+            assertThat(PortAnswer.decode(responder.answer("b", query)).map(PortAnswer::service))
+                    .contains("web");
+            assertThat(PortAnswer.decode(responder.answer("a", query))).contains(PortAnswer.NONE);
         }
     }
 }

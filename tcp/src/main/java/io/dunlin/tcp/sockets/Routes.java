@@ -23,8 +23,8 @@ public interface Routes {
     }
 
     /**
-     * Returns why a connection attempt has failed, if that is known. Called with the socket stack's lock held, and must
-     * not block.
+     * Returns why a connection attempt has failed, if that is known. The caller may hold the socket stack's lock or be
+     * an event loop, so this must neither wait nor take a lock whose holder may use the stack.
      */
     default Optional<String> causeOf(TcpFailure failure, IpAddress from, IpAddress to, int port) {
         return Optional.empty();

@@ -45,7 +45,7 @@ class ArchitectureTest {
             Map.entry("addresses", Set.of("local", "peers", "records")),
             Map.entry("background", Set.of()),
             Map.entry("capture", Set.of()),
-            Map.entry("explain", Set.of("identity", "policy", "probes", "queries", "records", "services")),
+            Map.entry("explain", Set.of("host", "identity", "policy", "probes", "queries", "records", "services")),
             Map.entry("gateway", Set.of("host")),
             Map.entry("host", Set.of()),
             Map.entry("identity", Set.of("managers", "peers", "records")),
