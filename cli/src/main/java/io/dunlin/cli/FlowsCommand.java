@@ -39,7 +39,8 @@ final class FlowsCommand extends ClientCommand {
 
     @Option(
             names = "--suggest-rules",
-            description = "Print the commands that make each service admit the calls seen on all nodes. Changes nothing.")
+            description =
+                    "Print the commands that make each service admit the calls seen on all nodes. Changes nothing.")
     private boolean suggestRules;
 
     @Override

@@ -244,7 +244,8 @@ final class ServiceUpdateCommand extends ConvergingCommand {
         }
         if (!change.access().equals(AccessChange.NONE)
                 || !change.ports().added().isEmpty()) {
-            AccessWarnings.of(node, reply.services().getFirst(), change.access()).forEach(this::printNotice);
+            AccessWarnings.of(node, reply.services().getFirst(), change.access())
+                    .forEach(this::printNotice);
         }
         return follow(node, reply, Convergence.Goal.UPDATE, ServiceText::details);
     }

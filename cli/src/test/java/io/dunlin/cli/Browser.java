@@ -83,12 +83,14 @@ final class Browser {
 
     /** Saves a PNG image of an element. */
     void screenshot(String selector, Path file) throws IOException {
-        String box = evaluate("(({x, y, width, height}) => JSON.stringify({x, y: y + scrollY, width, height, scale: 1}))"
-                + "(document.querySelector('" + selector + "').getBoundingClientRect())");
+        String box =
+                evaluate("(({x, y, width, height}) => JSON.stringify({x, y: y + scrollY, width, height, scale: 1}))"
+                        + "(document.querySelector('" + selector + "').getBoundingClientRect())");
         ObjectNode options = JSON.createObjectNode().put("captureBeyondViewport", true);
         options.set("clip", JSON.readTree(box));
         Files.write(
-                file, call(session, "Page.captureScreenshot", options).path("data").binaryValue());
+                file,
+                call(session, "Page.captureScreenshot", options).path("data").binaryValue());
     }
 
     private JsonNode call(String session, String method, ObjectNode parameters) {

@@ -97,7 +97,8 @@ class ExplainCommandTest {
 
         assertThat(result.code()).isOne();
         assertThat(json.path("verdict").asText()).isEqualTo("unreachable");
-        assertThat(json.path("cause").asText()).isEqualTo("nothing listens on port 80/tcp of db, which listens on 5432");
+        assertThat(json.path("cause").asText())
+                .isEqualTo("nothing listens on port 80/tcp of db, which listens on 5432");
         assertThat(result.out())
                 .endsWith("unreachable: " + json.path("cause").asText() + "\nfix: "
                         + json.path("remedy").asText() + "\n");

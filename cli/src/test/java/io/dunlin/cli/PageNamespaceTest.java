@@ -99,7 +99,8 @@ class PageNamespaceTest {
     @Test
     void showsEveryProblem(@TempDir Path directory) throws IOException {
         String endpoints = IntStream.range(2, 14)
-                .mapToObj(i -> "{name: e" + i + ", addresses: [10.0.0." + i + "], namespace: /run/netns/absent" + i + "}")
+                .mapToObj(
+                        i -> "{name: e" + i + ", addresses: [10.0.0." + i + "], namespace: /run/netns/absent" + i + "}")
                 .collect(Collectors.joining(", "));
         Path file = Files.writeString(
                 directory.resolve("node.yaml"), """

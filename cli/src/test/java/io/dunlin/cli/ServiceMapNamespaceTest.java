@@ -160,7 +160,8 @@ class ServiceMapNamespaceTest {
 
         // The rules of db are set last, so the worker has all its rules once it refuses the intruder.
         Stream.concat(commands.stream().filter(each -> !each.equals(LOCK_DB)), Stream.of(LOCK_DB))
-                .forEach(each -> manager.command(each.replace("overlay-node ", "").split(" ", -1)));
+                .forEach(each ->
+                        manager.command(each.replace("overlay-node ", "").split(" ", -1)));
         Files.createFile(directory.resolve("intrude"));
         awaitText(browser, "#calls", "× 5432/tcp denied", "refuses some callers");
 

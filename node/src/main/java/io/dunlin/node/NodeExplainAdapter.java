@@ -160,7 +160,8 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
             return Optional.of("node " + peer + (isSuspected ? " is not responding" : " is down"));
         }
         PeerPath direct = context.prober().paths().get(peer);
-        PeerPath.State state = cluster.traversal().state(peer, direct == null ? PeerPath.State.UNKNOWN : direct.state());
+        PeerPath.State state =
+                cluster.traversal().state(peer, direct == null ? PeerPath.State.UNKNOWN : direct.state());
         return state == PeerPath.State.BLOCKED
                 ? Optional.of("the data path to node " + peer + " is blocked")
                 : Optional.empty();
@@ -240,7 +241,8 @@ record NodeExplainAdapter(OverlayNode node, NodeContext context, NodeCluster clu
             IpAddress vtep = context.peers().vtepOf(peer);
             return vtep == null
                     ? new EspCounts(0, 0, dropped)
-                    : new EspCounts(node.encryption().sentTo(vtep), node.encryption().receivedFrom(vtep), dropped);
+                    : new EspCounts(
+                            node.encryption().sentTo(vtep), node.encryption().receivedFrom(vtep), dropped);
         }
     }
 

@@ -126,7 +126,8 @@ public final class ExplainNodes implements AutoCloseable {
     private static List<String> backends(OverlayNetwork network) {
         return network.services().all().stream()
                 .flatMap(service -> service.backends().stream()
-                        .map(backend -> backend.name() + backend.state()
+                        .map(backend -> backend.name()
+                                + backend.state()
                                 + network.services()
                                         .readiness(service.spec().name())
                                         .apply(backend)))

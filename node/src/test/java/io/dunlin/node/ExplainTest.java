@@ -424,7 +424,10 @@ class ExplainTest {
 
         nodes.own(nodes.onA
                 .ports()
-                .open("db", PublishedPort.parse(nodes.address(1) + ":" + port + ":80").getFirst()));
+                .open(
+                        "db",
+                        PublishedPort.parse(nodes.address(1) + ":" + port + ":80")
+                                .getFirst()));
         nodes.settle();
         for (String target : List.of(own, far)) {
             assertFails(timed(() -> nodes.a.explain(target)), Stage.LISTENER, "nothing listens", "0.0.0.0");

@@ -264,7 +264,8 @@ class NatTraversalNamespaceTest {
 
         Await.await(lab::describe, () -> lab.path("a", "b").kind() == Kind.LINK);
         exchange(lab.connect("a", "b", PLAIN));
-        Await.await(lab::describe, () -> problemsOf("a").contains("node b: the direct path to UDP port 4789 is blocked"));
+        Await.await(
+                lab::describe, () -> problemsOf("a").contains("node b: the direct path to UDP port 4789 is blocked"));
         lab.nft("b", "flush ruleset");
         Await.await(lab::describe, () -> b.health().problems().isEmpty());
     }

@@ -224,7 +224,8 @@ class PacketCaptureTest {
         assumeTrue(Program.isInstalled("tcpdump"), "tcpdump is not installed");
         Endpoint web =
                 onWest.attach(EndpointSpec.named("web").address("10.0.0.2").sockets());
-        Endpoint cache = onWest.attach(EndpointSpec.named("cache").address("10.0.0.9").sockets());
+        Endpoint cache =
+                onWest.attach(EndpointSpec.named("cache").address("10.0.0.9").sockets());
         Path file = directory.resolve("both.pcapng");
         try (PacketCapture capture = onWest.capture(CaptureOptions.DEFAULT.maxPackets(4));
                 var listener = cache.serverSocketFactory().createServerSocket(7000)) {
@@ -236,7 +237,10 @@ class PacketCaptureTest {
 
         // The shell opens the file, because a confined tcpdump may read only files with certain names.
         var command = List.of("sh", "-c", "tcpdump -n -r - <\"$0\"", file.toString());
-        assertThat(Program.run(Duration.ofSeconds(60), command).orFail().output().lines())
+        assertThat(Program.run(Duration.ofSeconds(60), command)
+                        .orFail()
+                        .output()
+                        .lines())
                 .filteredOn(line -> line.contains("10.0.0.9.7000"))
                 .hasSize(4);
     }

@@ -64,6 +64,8 @@ public final class JvmPatches {
         }
         patcher.connect(hooks);
         patcher.requireConnected();
-        netty.activate(new OverlayNames(overlay)::lookup, (name, problem) -> overlay.sockets().unknownHost(name, problem));
+        netty.activate(
+                new OverlayNames(overlay)::lookup,
+                (name, problem) -> overlay.sockets().unknownHost(name, problem));
     }
 }

@@ -81,16 +81,19 @@ class ReplyTextTest {
     void surprisingAccessRulesCauseAWarning() {
         var removal = new AccessChange(List.of(), List.of(), List.of("api"), null, false);
 
-        assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE, List.of())).isEmpty();
+        assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE, List.of()))
+                .isEmpty();
         assertThat(AccessWarnings.of(publishedWith(null), removal, List.of()))
                 .singleElement()
                 .asString()
                 .contains("accepts everything");
-        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal, List.of()))
+        assertThat(AccessWarnings.of(
+                        publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal, List.of()))
                 .singleElement()
                 .asString()
                 .contains("add the rule \"outside\"");
-        assertThat(AccessWarnings.of(publishedWith(new ServiceAccess(List.of("outside:80"), "enforce", 0, 0)), removal, List.of()))
+        assertThat(AccessWarnings.of(
+                        publishedWith(new ServiceAccess(List.of("outside:80"), "enforce", 0, 0)), removal, List.of()))
                 .isEmpty();
     }
 

@@ -34,8 +34,9 @@ public record EngineApiSetting(boolean isEnabled, Optional<Path> path, boolean i
             return new EngineApiSetting(true, Optional.of(Path.of(text)), true, Optional.empty());
         }
         boolean isEnabled = NodeFile.asBoolean(text)
-                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute"
-                        + " path of a socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute"
+                                + " path of a socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME"));
         return isEnabled ? new EngineApiSetting(true, Optional.empty(), true, Optional.empty()) : DISABLED;
     }
 }

@@ -146,6 +146,7 @@ public final class PageSite implements WebServer.Site {
     }
 
     private static HttpResponse json(Object value) throws IOException {
-        return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(value)).with(SECURITY_HEADERS);
+        return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(value))
+                .with(SECURITY_HEADERS);
     }
 }

@@ -105,8 +105,7 @@ class NodeFileGossipTest {
         assertThat(NodeFile.parse("node.yaml", gossip).node().keys()).isEqualTo(KeysConfig.DEFAULT);
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: daily}\n"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining(
-                        "\"daily\" is not a duration: expected a value such as 500ms, 10s or 1m30s");
+                .hasMessageContaining("\"daily\" is not a duration: expected a value such as 500ms, 10s or 1m30s");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: 5s}\n"))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("interval PT5S is not longer than the grace period PT30S");

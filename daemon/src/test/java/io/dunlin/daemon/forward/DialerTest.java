@@ -26,10 +26,8 @@ class DialerTest {
             tasks.idle:80 | tasks.idle:80: unknown host: service idle has no backends
             """)
     void connectNamesTheCauseOfAFailureOnce(String target, String message) throws IOException {
-        NodeConfig config = NodeConfig.named("n")
-                .dataPath("127.0.196.1")
-                .underlayMtu(1500)
-                .socket(NodeConfig.SocketKind.PORTABLE);
+        NodeConfig config =
+                NodeConfig.named("n").dataPath("127.0.196.1").underlayMtu(1500).socket(NodeConfig.SocketKind.PORTABLE);
         try (OverlayNode node = OverlayNode.start(config);
                 SocketChannel unused = SocketChannel.open()) {
             OverlayNetwork network = node.network(NetworkSpec.named("backend").subnet("10.0.0.0/24"));

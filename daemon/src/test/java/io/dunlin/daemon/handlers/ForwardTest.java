@@ -220,7 +220,10 @@ class ForwardTest extends NodeUnderControl {
         int taken;
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             taken = other.getLocalPort();
-            refuses(String.valueOf(taken), "web:80", "listen address \"127.0.0.1:" + taken + "\": Address already in use");
+            refuses(
+                    String.valueOf(taken),
+                    "web:80",
+                    "listen address \"127.0.0.1:" + taken + "\": Address already in use");
         }
         refuses("nowhere.invalid:0", "web:80", "listen address \"nowhere.invalid:0\": unknown host nowhere.invalid");
         refuses("0", "web", "target \"web\": the port is missing: expected an address such as web:80");

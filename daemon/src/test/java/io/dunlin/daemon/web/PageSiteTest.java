@@ -65,8 +65,8 @@ class PageSiteTest extends NodeUnderControl {
     @Test
     void servesOnlyThePageAndItsResources() throws IOException {
         assertThat(get("/v1/stats", "localhost")).contains("\"counters\":{");
-        for (String path :
-                List.of("/v1/reveal", "/v1/keys", "/v1/flows", "/../PageSite.class", "/package-info.class", "//", "/v1/")) {
+        for (String path : List.of(
+                "/v1/reveal", "/v1/keys", "/v1/flows", "/../PageSite.class", "/package-info.class", "//", "/v1/")) {
             assertThat(get(path, "localhost")).as(path).startsWith("HTTP/1.1 404 ");
         }
     }

@@ -39,7 +39,8 @@ public record Explainer(NodeView node) {
     private static final Duration NETWORK_SEARCH_TIMEOUT = Duration.ofSeconds(2);
 
     static String restart(String peer) {
-        return "start node " + peer + " again, or restore the connection to it; \"overlay-node status\" shows its state";
+        return "start node " + peer
+                + " again, or restore the connection to it; \"overlay-node status\" shows its state";
     }
 
     /**
@@ -147,13 +148,16 @@ public record Explainer(NodeView node) {
                 .orElse(null);
         if (lost != null) {
             report.fail(
-                    Stage.NAME, "endpoint " + host + " is on node " + lost.node() + ", which is down", restart(lost.node()));
+                    Stage.NAME,
+                    "endpoint " + host + " is on node " + lost.node() + ", which is down",
+                    restart(lost.node()));
             return;
         }
         String unknown = "node " + node.name() + " knows no service, endpoint or node called " + host;
         try {
             Optional<String> other = otherNetwork(target)
-                    .filter(name -> source == null || !name.equals(source.network().name()));
+                    .filter(name ->
+                            source == null || !name.equals(source.network().name()));
             if (other.isPresent()) {
                 report.ok(Stage.NAME, host + " is in network " + other.get());
                 addOtherNetwork(source, target, other.get(), report);

@@ -124,7 +124,8 @@ final class FlowCheck {
         } else if (path.isTooNarrow()) {
             report.fail(
                     Stage.PATH,
-                    "the path MTU to node " + peer + " is too small: packets of " + path.sent() + " bytes are lost, and "
+                    "the path MTU to node " + peer + " is too small: packets of " + path.sent()
+                            + " bytes are lost, and "
                             + (path.arrived() == 0 ? "only the smallest" : "those of " + path.arrived()) + " arrive",
                     "raise the MTU between the hosts; \"tracepath\" finds the narrow link. Otherwise, large transfers"
                             + " stall until this node has adapted, which takes about a minute");
@@ -147,7 +148,8 @@ final class FlowCheck {
             boolean hasFailed = status == null || status.state() == PeerStatus.State.FAILED;
             report.fail(
                     Stage.PATH,
-                    "node " + peer + " is down" + (hasFailed ? "" : " or cut off: it answers neither probes nor queries"),
+                    "node " + peer + " is down"
+                            + (hasFailed ? "" : " or cut off: it answers neither probes nor queries"),
                     Explainer.restart(peer));
         } else if (address == null) {
             report.fail(
@@ -160,7 +162,8 @@ final class FlowCheck {
                     Stage.PATH,
                     "node " + peer + " is up, but UDP to or from " + check.firstHop() + " is blocked",
                     "allow inbound UDP to port " + address.getPort() + " on " + peer + " and to port "
-                            + node.dataPathPort() + " on " + node.name() + ", in all firewalls on and between the hosts");
+                            + node.dataPathPort() + " on " + node.name()
+                            + ", in all firewalls on and between the hosts");
         }
     }
 
@@ -182,7 +185,8 @@ final class FlowCheck {
         } else if (own.hasRejected(far) || (own.dropped() != 0 && own.sent() == 0)) {
             failKeys(node.name());
         } else {
-            report.unchecked(Stage.KEYS, "no encrypted packet has made the round trip, but none was seen to be rejected");
+            report.unchecked(
+                    Stage.KEYS, "no encrypted packet has made the round trip, but none was seen to be rejected");
         }
     }
 

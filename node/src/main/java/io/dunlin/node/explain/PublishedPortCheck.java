@@ -185,8 +185,8 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
                     .toVirtualIp(service, service.service().vips().getFirst(), port.withNumber(answer.target()));
         }
         // A refusal may be due to a rule that admits only some addresses, about which there is already a doubt.
-        boolean isExplained = report.hasFailed()
-                || (answer.outcome() == Outcome.REFUSED && ingress != null && report.severity() > 0);
+        boolean isExplained =
+                report.hasFailed() || (answer.outcome() == Outcome.REFUSED && ingress != null && report.severity() > 0);
         if (isClosed) {
             report.conclude(Verdict.UNREACHABLE, "node " + owner + " has not opened the port", runThere());
         } else if (new Attempt(answer.outcome(), "").hasFailed(port) && !isExplained) {

@@ -63,8 +63,7 @@ public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sour
     public Bytes answer(String from, Bytes query) throws IOException {
         return switch (Query.decode(query).orElseThrow(() -> new IOException("the query is invalid"))) {
             case Query.OfBackend flow -> describeBackend(from, flow).encode();
-            case Query.OfPublishedPort port ->
-                describePort(from, port.port()).encode();
+            case Query.OfPublishedPort port -> describePort(from, port.port()).encode();
         };
     }
 

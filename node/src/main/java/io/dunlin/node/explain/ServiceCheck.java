@@ -31,8 +31,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
             report.fail(
                     Stage.VIRTUAL_IP,
                     service.whyNotOffered(port),
-                    "use one of those ports, or recreate the service: overlay-node service create "
-                            + service.name() + " --port " + port + " ...");
+                    "use one of those ports, or recreate the service: overlay-node service create " + service.name()
+                            + " --port " + port + " ...");
             return;
         }
         report.ok(Stage.VIRTUAL_IP, vip + " of service " + service.name() + " forwards to port " + target);
@@ -105,7 +105,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
                     Stage.BACKENDS,
                     cause,
                     "\"overlay-node service ps " + name + "\" shows why tasks do not run. To add a backend, run"
-                            + " \"overlay-node service scale " + name + "=1\", or attach an endpoint with --service " + name);
+                            + " \"overlay-node service scale " + name + "=1\", or attach an endpoint with --service "
+                            + name);
             return;
         }
         List<Backend> live = all.stream().filter(each -> !isDown(each.node())).toList();
@@ -196,7 +197,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
                     paths.put(peer, threads.submit(() -> PathCheck.run(node, peer, source.maxPacket())));
                 }
                 Future<PathCheck> path = paths.get(peer);
-                checks.add(threads.submit(() -> new FlowCheck(node, flow).run(dialed.apply(flow), port, path, threads)));
+                checks.add(
+                        threads.submit(() -> new FlowCheck(node, flow).run(dialed.apply(flow), port, path, threads)));
             }
             for (Future<Report> check : checks) {
                 results.add(Futures.resultOf(check));

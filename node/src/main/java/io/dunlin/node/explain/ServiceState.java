@@ -44,7 +44,8 @@ record ServiceState(Service service, Map<Backend, Readiness> readiness) {
 
     private static Optional<ServiceState> of(ServiceTable table, @Nullable Service service) {
         return Optional.ofNullable(service)
-                .map(found -> new ServiceState(found, table.readiness(found.network().value(), found.name())));
+                .map(found ->
+                        new ServiceState(found, table.readiness(found.network().value(), found.name())));
     }
 
     String name() {

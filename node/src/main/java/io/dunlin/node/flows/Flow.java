@@ -60,6 +60,18 @@ record Flow(
 
     private Flow with(int newPort, long calls, boolean scan, Instant from, Instant to) {
         return new Flow(
-                node, network, caller, target, protocol, newPort, verdict, dropReason, calls, isAnswered, scan, from, to);
+                node,
+                network,
+                caller,
+                target,
+                protocol,
+                newPort,
+                verdict,
+                dropReason,
+                calls,
+                isAnswered,
+                scan,
+                from,
+                to);
     }
 }

@@ -91,7 +91,8 @@ final class FlowAnswer {
         Integer index = known.putIfAbsent(party, known.size());
         out.number(index != null ? index : known.size() - 1, 2);
         if (index == null) {
-            List<String> services = party.services().stream().limit(MAX_SERVICES).toList();
+            List<String> services =
+                    party.services().stream().limit(MAX_SERVICES).toList();
             out.string(party.endpoint()).string(party.node()).number(services.size(), 1);
             services.forEach(out::string);
             out.addresses(List.of(party.address()))

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param isNameTrusted whether rules may match the endpoint's name
  */
 record FlowParty(
-        String endpoint, String node, List<String> services, IpAddress address, boolean isTrusted, boolean isNameTrusted)
+        String endpoint,
+        String node,
+        List<String> services,
+        IpAddress address,
+        boolean isTrusted,
+        boolean isNameTrusted)
         implements RecentFlow.Party {
     /** Returns the endpoint, or else the virtual IP of the service, or else a party without names. */
     static FlowParty of(@Nullable Identity identity, @Nullable String service, IpAddress address) {

@@ -30,8 +30,8 @@ public record MergedFlows(
      * @param missing the reason for each node that has not answered
      */
     public static FlowReport of(List<TableSnapshot> tables, Map<String, String> missing) {
-        List<Flow> all =
-                Scans.mark(tables.stream().flatMap(table -> table.flows.stream()).toList());
+        List<Flow> all = Scans.mark(
+                tables.stream().flatMap(table -> table.flows.stream()).toList());
         return new MergedFlows(
                 List.copyOf(withoutDuplicates(all)),
                 Collections.unmodifiableMap(new TreeMap<>(missing)),
@@ -73,7 +73,8 @@ public record MergedFlows(
         var byReason = new TreeMap<String, List<String>>();
         missing.forEach((node, reason) ->
                 byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node));
-        byReason.forEach((reason, nodes) -> warnings.add("the flows of " + describe(nodes) + " are missing: " + reason));
+        byReason.forEach(
+                (reason, nodes) -> warnings.add("the flows of " + describe(nodes) + " are missing: " + reason));
         for (Gap gap : Gap.values()) {
             List<String> nodes = tables.stream()
                     .filter(table -> table.gaps.contains(gap))

@@ -1,5 +1,5 @@
 /**
- * Records who calls whom (docs/adr/0072). Each worker's {@code FlowRecorder} writes to the node's {@code RecentFlows},
+ * Records who calls whom (docs/adr/0069). Each worker's {@code FlowRecorder} writes to the node's {@code RecentFlows},
  * and {@code FlowQueries} collects the tables of other nodes.
  *
  * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the

@@ -27,7 +27,8 @@ public final class ServiceRules {
     /** Returns the services of a backend whose rules are enforced. */
     public List<String> guarding(Identity backend) {
         return backend.services().stream()
-                .filter(service -> !policyOf(service).isOpen() && !policyOf(service).isAudit())
+                .filter(service ->
+                        !policyOf(service).isOpen() && !policyOf(service).isAudit())
                 .toList();
     }
 
@@ -54,6 +55,7 @@ public final class ServiceRules {
     }
 
     private CompiledRules rulesOf(String service) {
-        return compiled.computeIfAbsent(service, name -> new CompiledRules(policyOf(name).rules()));
+        return compiled.computeIfAbsent(
+                service, name -> new CompiledRules(policyOf(name).rules()));
     }
 }

@@ -202,7 +202,8 @@ public final class PeerQueries {
         }
         String signer = peer.signer();
         return signer != null
-                && authenticator.verify(signer, message.digest(), message.proof().array());
+                && authenticator.verify(
+                        signer, message.digest(), message.proof().array());
     }
 
     private static QueryMessage refusal(QueryMessage query, String reason) {

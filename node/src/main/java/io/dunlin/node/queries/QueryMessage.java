@@ -49,7 +49,8 @@ record QueryMessage(Kind kind, int topic, long id, String from, String to, Bytes
     /** Returns what the proof covers. The magic number distinguishes it from the other digests that a node signs. */
     byte[] digest() {
         try {
-            return MessageDigest.getInstance("SHA-256").digest(unsigned().bytes().array());
+            return MessageDigest.getInstance("SHA-256")
+                    .digest(unsigned().bytes().array());
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every Java platform supports SHA-256", e);
         }

@@ -33,8 +33,8 @@ final class WarmUpRules {
     void identify(List<IpAddress> addresses, int vni) {
         for (IpAddress address : addresses) {
             List<String> services = List.of(address.isIpv4() ? SERVICE : "other");
-            identities =
-                    identities.with(new Vni(vni), address, Identity.of("warm.1", "warm-up", services, Map.of("a", "c")));
+            identities = identities.with(
+                    new Vni(vni), address, Identity.of("warm.1", "warm-up", services, Map.of("a", "c")));
         }
     }
 

@@ -34,7 +34,12 @@ class MessagesFuzzTest {
         List<Bytes> valid = List.of(
                 new Query.OfBackend(1, IpAddress.parse("fd00::2"), IpAddress.parse("10.0.0.3"), new Port(6, 80))
                         .encode(),
-                new BackendAnswer(Access.ALLOWED, AccessRule.parse("label=a=b:80/tcp"), Listener.NONE, List.of(1), EspCounts.NONE)
+                new BackendAnswer(
+                                Access.ALLOWED,
+                                AccessRule.parse("label=a=b:80/tcp"),
+                                Listener.NONE,
+                                List.of(1),
+                                EspCounts.NONE)
                         .encode(),
                 new PortAnswer(1, "web", 80, false, true, Outcome.ACCEPTED).encode());
         var random = new Random(64);

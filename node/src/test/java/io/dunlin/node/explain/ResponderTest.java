@@ -85,8 +85,8 @@ class ResponderTest {
         "a, 4097, 10.0.0.2, 10.0.0.3" // The network is another one.
     })
     void allOtherQueriesGetTheSameRefusal(String from, int vni, String source, String backend) {
-        assertThatThrownBy(() ->
-                        responder.answer(from, query(vni, IpAddress.parse(source), IpAddress.parse(backend), 80)))
+        assertThatThrownBy(
+                        () -> responder.answer(from, query(vni, IpAddress.parse(source), IpAddress.parse(backend), 80)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("it does not know both endpoints");
     }

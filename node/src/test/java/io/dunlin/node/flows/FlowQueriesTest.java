@@ -69,9 +69,8 @@ class FlowQueriesTest {
     @Test
     void aManagerLearnsEveryCallOnceAndAWorkerOnlyItsOwn() throws InterruptedException {
         FlowQueries boss = serve(new Tables("boss"));
-        FlowQueries worker = serve(new Tables("w")
-                .call("api.1@w", "db.1@x", 5432, SENT)
-                .call("lost.1@w", "db.1@x", 5432, SENT));
+        FlowQueries worker =
+                serve(new Tables("w").call("api.1@w", "db.1@x", 5432, SENT).call("lost.1@w", "db.1@x", 5432, SENT));
         serve(new Tables("x").call("api.1@w", "db.1@x", 5432, DENIED).call("web.1@x", "db.1@x", 5432, ALLOWED));
 
         FlowReport all = collect(boss, LONG, List.of("w", "x"));

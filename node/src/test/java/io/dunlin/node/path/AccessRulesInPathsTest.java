@@ -291,7 +291,8 @@ class AccessRulesInPathsTest {
         nodes.allow("db", "label=team=web:5432");
         var lines = new ArrayList<String>();
         var trace = new PacketTrace(
-                new PacketTrace.Lines(2, FlowFilter.ALL, lines::add, new StandIns()), nodes.east.inboundBatch.capacity());
+                new PacketTrace.Lines(2, FlowFilter.ALL, lines::add, new StandIns()),
+                nodes.east.inboundBatch.capacity());
         nodes.west.send("web", VNI, packet(address("web"), DB, tcp(4000, 5432, SYN)));
         nodes.west.send("app", VNI, packet(address("app"), DB, tcp(4000, 5432, SYN)));
         nodes.east.inbound.run(nodes.east.table, trace, 0);

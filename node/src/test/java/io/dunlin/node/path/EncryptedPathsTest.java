@@ -214,7 +214,9 @@ class EncryptedPathsTest {
                 west.device("web"),
                 VNI,
                 west.table,
-                new PacketTrace(new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()), west.outboundBatch.capacity()),
+                new PacketTrace(
+                        new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()),
+                        west.outboundBatch.capacity()),
                 0);
         assertThat(lines.getFirst()).endsWith("held back: no security association yet");
     }

@@ -247,7 +247,9 @@ class IndirectPathsTest {
         west.send(west.packetTo(east, 10));
         var lines = new ArrayList<String>();
         relay.node.inbound.run(
-                relay.node.table, new PacketTrace(new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()), 8), 0);
+                relay.node.table,
+                new PacketTrace(new PacketTrace.Lines(1, FlowFilter.ALL, lines::add, new StandIns()), 8),
+                0);
         assertThat(lines)
                 .containsExactly("#1 underlay 192.0.2.1, 120 B relay header for node 0000000000000003 | relayed");
     }

@@ -106,7 +106,8 @@ class RecentFlowsInPathsTest {
 
         assertThat(flows(nodes.east))
                 .containsExactlyInAnyOrder(
-                        client + ".1>db.1:8080/tcp allowed x1 answered", client + ".1>db.1:8080/udp allowed x1 answered");
+                        client + ".1>db.1:8080/tcp allowed x1 answered",
+                        client + ".1>db.1:8080/udp allowed x1 answered");
         assertThat(nodes.east.recentFlows())
                 .extracting(flow -> flow.rule().orElseThrow().toString())
                 .containsExactlyInAnyOrder(client + ":8080/tcp", client + ":8080/udp");
@@ -134,7 +135,8 @@ class RecentFlowsInPathsTest {
         nodes.reaches("db", "near", udp(7946, 7946));
 
         assertThat(flows(nodes.east))
-                .containsExactlyInAnyOrder("near.1>db.1:7946/udp allowed x1 answered", "db.1>near.1:7946/udp allowed x1");
+                .containsExactlyInAnyOrder(
+                        "near.1>db.1:7946/udp allowed x1 answered", "db.1>near.1:7946/udp allowed x1");
     }
 
     @Test
@@ -253,7 +255,8 @@ class RecentFlowsInPathsTest {
                 .extracting(line -> line.substring(line.lastIndexOf("| ") + 2))
                 .satisfiesExactly(
                         line -> assertThat(line)
-                                .isEqualTo("refused SERVICE_UNAVAILABLE: service db has no available backend on 8080/tcp"),
+                                .isEqualTo(
+                                        "refused SERVICE_UNAVAILABLE: service db has no available backend on 8080/tcp"),
                         line -> assertThat(line)
                                 .isEqualTo("refused SERVICE_UNAVAILABLE: service db does not offer 81/udp"),
                         line -> assertThat(line).startsWith("refused SERVICE_NO_FLOW: "),

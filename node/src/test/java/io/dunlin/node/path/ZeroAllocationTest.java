@@ -313,8 +313,7 @@ class ZeroAllocationTest {
             var port = new AtomicInteger();
             long least = minAllocation(() -> {
                 for (int i = 0; i < BATCH; i++) {
-                    bench.device("web")
-                            .write(probes.get(i % 2).rewind().putShort(22, (short) port.incrementAndGet()));
+                    bench.device("web").write(probes.get(i % 2).rewind().putShort(22, (short) port.incrementAndGet()));
                 }
                 long before = allocated();
                 try {

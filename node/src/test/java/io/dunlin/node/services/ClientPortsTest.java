@@ -25,7 +25,6 @@ class ClientPortsTest {
                 .flatMap(line -> KernelSocket.parse(line, ByteOrder.LITTLE_ENDIAN).stream())
                 .toList();
 
-        assertThat(ClientPorts.among(sockets, addresses))
-                .containsExactlyInAnyOrder(0x9C41, 0x9C44, 0x9C45);
+        assertThat(ClientPorts.among(sockets, addresses)).containsExactlyInAnyOrder(0x9C41, 0x9C44, 0x9C45);
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.nio.stream;
 
 import static io.dunlin.nio.stream.TwoWorkloads.WEB;
-import static java.nio.channels.SelectionKey.OP_READ;
 import static io.dunlin.testkit.Await.await;
+import static java.nio.channels.SelectionKey.OP_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -43,7 +43,8 @@ public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, Lis
                     flow.port(),
                     flow.verdict().text(),
                     flow.dropReason()
-                            .map(reason -> reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                            .map(reason ->
+                                    reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                             .orElse(""),
                     flow.count(),
                     flow.isAnswered(),
@@ -77,7 +78,8 @@ public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, Lis
             }
             flows.add(flow);
         }
-        return new FlowsReply(flows, report.missingNodes(), warnings, report.since().toString());
+        return new FlowsReply(
+                flows, report.missingNodes(), warnings, report.since().toString());
     }
 
     /** Returns {@code tcp}, {@code udp} or {@code sctp}. */

@@ -10,7 +10,8 @@ import java.util.List;
  * @param since the time since which all reporting nodes have been recording, in ISO 8601 format
  * @param nodes the number of nodes in the cluster
  */
-public record ServiceMapReply(List<Service> services, List<Call> calls, List<String> warnings, String since, int nodes) {
+public record ServiceMapReply(
+        List<Service> services, List<Call> calls, List<String> warnings, String since, int nodes) {
     /**
      * A service and its access rules.
      *

@@ -20,8 +20,7 @@ public final class FlowRequests {
             @Nullable String scope,
             @Nullable String endpoint,
             @Nullable String service,
-            @Nullable String verdict)
-            implements Request<FlowsReply> {}
+            @Nullable String verdict) implements Request<FlowsReply> {}
 
     /** Returns the calls between the cluster's services, and the access rules that would admit them. */
     @Operation(name = "service-map", kind = QUERY)

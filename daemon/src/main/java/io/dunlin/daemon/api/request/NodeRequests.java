@@ -63,8 +63,7 @@ public final class NodeRequests {
             @Nullable JsonNode packets,
             @Nullable String endpoint,
             @Nullable String service,
-            @Nullable String verdict)
-            implements Request<StreamReply> {
+            @Nullable String verdict) implements Request<StreamReply> {
         public static TracePackets of(int packets, FlowSelection filter) {
             return new TracePackets(IntNode.valueOf(packets), filter.endpoint(), filter.service(), filter.verdict());
         }

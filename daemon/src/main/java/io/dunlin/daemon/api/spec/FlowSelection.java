@@ -38,10 +38,12 @@ public record FlowSelection(
 
     private static List<FlowVerdict> parse(String word) {
         List<FlowVerdict> found = Stream.of(FlowVerdict.values())
-                .filter(each -> word.equalsIgnoreCase(each.text()) || word.equalsIgnoreCase(REFUSED) && each.isRefused())
+                .filter(each ->
+                        word.equalsIgnoreCase(each.text()) || word.equalsIgnoreCase(REFUSED) && each.isRefused())
                 .toList();
         if (found.isEmpty()) {
-            String known = Stream.of(FlowVerdict.values()).map(FlowVerdict::text).collect(Collectors.joining(", "));
+            String known =
+                    Stream.of(FlowVerdict.values()).map(FlowVerdict::text).collect(Collectors.joining(", "));
             throw new BadInput("unknown verdict \"" + word + "\": expected " + known + " or " + REFUSED);
         }
         return found;

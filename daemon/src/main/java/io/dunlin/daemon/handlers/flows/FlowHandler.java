@@ -31,7 +31,11 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
 
     public ServiceMapReply map() throws IOException {
         return ServiceMap.of(
-                collect(), plane.services(), plane.taskNodes(), node.peers().all().size() + 1, Instant.now());
+                collect(),
+                plane.services(),
+                plane.taskNodes(),
+                node.peers().all().size() + 1,
+                Instant.now());
     }
 
     private FlowReport collect() throws IOException {

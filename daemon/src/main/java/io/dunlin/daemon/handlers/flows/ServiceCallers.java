@@ -89,13 +89,17 @@ final class ServiceCallers {
     }
 
     private void addOmissions(List<String> notes, List<RecentFlow> calls, List<RecentFlow> unadmitted) {
-        note(notes, "Left out, because rules do not trust their names: ", names(unadmitted, flow -> flow.rule()
-                .isEmpty()));
+        note(
+                notes,
+                "Left out, because rules do not trust their names: ",
+                names(unadmitted, flow -> flow.rule().isEmpty()));
         note(notes, "Left out: the port scans of ", names(flows, RecentFlow::isScan));
         note(
                 notes,
                 "Left out, because they were answered only during a scan: ",
-                flows.stream().filter(flow -> flow.isScan() && flow.isAnswered()).map(ServiceCallers::callOf));
+                flows.stream()
+                        .filter(flow -> flow.isScan() && flow.isAnswered())
+                        .map(ServiceCallers::callOf));
         Set<String> confirmed = calls.stream().map(ServiceCallers::callOf).collect(Collectors.toSet());
         note(
                 notes,
@@ -111,8 +115,10 @@ final class ServiceCallers {
 
     private void addCautions(List<String> notes, List<RecentFlow> unadmitted, boolean isComplete) {
         if (!rules.isEmpty()) {
-            note(notes, "Check that these callers should have access: ", names(unadmitted, flow -> flow.rule()
-                    .isPresent()));
+            note(
+                    notes,
+                    "Check that these callers should have access: ",
+                    names(unadmitted, flow -> flow.rule().isPresent()));
             return;
         }
         if (!isComplete) {
@@ -153,8 +159,8 @@ final class ServiceCallers {
     /** Returns the latest matching flow of each calling endpoint and port, without scans. */
     private List<RecentFlow> latest(Predicate<RecentFlow> filter) {
         var seen = new HashSet<Object>();
-        Function<RecentFlow, Object> key =
-                flow -> List.of(callOf(flow), flow.caller().endpoint(), flow.caller().node());
+        Function<RecentFlow, Object> key = flow ->
+                List.of(callOf(flow), flow.caller().endpoint(), flow.caller().node());
         return flows.stream()
                 .filter(flow -> !flow.isScan() && filter.test(flow) && seen.add(key.apply(flow)))
                 .toList();
@@ -184,7 +190,8 @@ final class ServiceCallers {
     private boolean hasRule(RecentFlow flow, BiPredicate<AccessRule, RecentFlow> matchesCaller) {
         return rules.stream()
                 .filter(rule -> rule.protocol() == 0 || rule.protocol() == flow.protocol())
-                .filter(rule -> rule.firstPort() == 0 || rule.firstPort() <= flow.port() && flow.port() <= rule.lastPort())
+                .filter(rule ->
+                        rule.firstPort() == 0 || rule.firstPort() <= flow.port() && flow.port() <= rule.lastPort())
                 .anyMatch(rule -> matchesCaller.test(rule, flow));
     }
 

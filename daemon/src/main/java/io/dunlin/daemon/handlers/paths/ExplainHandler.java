@@ -76,8 +76,9 @@ public final class ExplainHandler {
     /** Returns the only network that has the target's name or address. */
     private static Optional<OverlayNetwork> withTarget(List<OverlayNetwork> candidates, String target) {
         String host = target.replaceAll("^\\[|[].]?:[^:]*$", "");
-        List<OverlayNetwork> found =
-                candidates.stream().filter(network -> target.contains(":") && has(network, host)).toList();
+        List<OverlayNetwork> found = candidates.stream()
+                .filter(network -> target.contains(":") && has(network, host))
+                .toList();
         if (found.size() > 1) {
             throw new BadInput(host + " is in several networks ("
                     + found.stream().map(network -> network.spec().name()).collect(Collectors.joining(", "))

@@ -69,7 +69,8 @@ class ServiceMapTest {
             Optional<AccessRule> rule)
             implements RecentFlow {}
 
-    private record Report(List<RecentFlow> flows, Map<String, String> missingNodes, List<String> warnings, Instant since)
+    private record Report(
+            List<RecentFlow> flows, Map<String, String> missingNodes, List<String> warnings, Instant since)
             implements FlowReport {}
 
     /**

@@ -201,9 +201,12 @@ record ServiceChanges(ClusterMember member, Host host) {
         commit(id, Optional.empty(), before -> {
             SortedMap<String, String> settings =
                     ServiceTasks.rollBack(before.settings(), host.clock().millis());
-            if (settings.isEmpty() && ServiceTasks.revert(before, UpdateProgress.started(true, 0)).isPresent()) {
-                throw Rejections.invalid("service " + before.name()
-                        + " cannot be rolled back: it has no earlier tasks to return to. To undo the whole last update, use --full");
+            if (settings.isEmpty()
+                    && ServiceTasks.revert(before, UpdateProgress.started(true, 0))
+                            .isPresent()) {
+                throw Rejections.invalid(
+                        "service " + before.name()
+                                + " cannot be rolled back: it has no earlier tasks to return to. To undo the whole last update, use --full");
             }
             if (settings.isEmpty()) {
                 throw noPrevious(before);
