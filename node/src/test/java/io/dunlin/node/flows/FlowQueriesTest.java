@@ -37,7 +37,8 @@ class FlowQueriesTest {
                 name,
                 (to, message) -> {
                     receivers.add(to);
-                    if (nodes.get(to) instanceof PeerQueries receiver) {
+                    PeerQueries receiver = nodes.get(to);
+                    if (receiver != null) {
                         receiver.onMessage(message);
                     }
                 },

@@ -40,7 +40,8 @@ class PeerQueriesTest {
 
     private void deliver(String to, Bytes message) {
         sent.add(message);
-        if (nodes.get(to) instanceof PeerQueries receiver) {
+        PeerQueries receiver = nodes.get(to);
+        if (receiver != null) {
             receiver.onMessage(message);
         }
     }
