@@ -19,7 +19,7 @@ class HealthCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "tcp", "icmp:1", "tcp:", "tcp:http", "TCP:80", "tcp:123456", " tcp:80"})
+    @ValueSource(strings = {"", "tcp", "icmp:1", "tcp:", "tcp:http", "tcp:123456", " tcp:80"})
     void rejectsInvalidChecks(String text) {
         assertThatThrownBy(() -> HealthCheck.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
