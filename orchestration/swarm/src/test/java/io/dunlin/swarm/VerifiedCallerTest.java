@@ -73,7 +73,10 @@ class VerifiedCallerTest {
                 assertThat(caller(secret, neighbor).isVerified()).isFalse();
                 assertThat(caller(manager.network("plain"), plainApi).isVerified())
                         .isFalse();
-                assertThat(isAdmitted(attached, db)).isTrue();
+                assertThat(isAdmitted(attached, db))
+                        .as(() -> caller(secret, attached).labels() + ", denied packets: "
+                                + secret.policies().denied("db"))
+                        .isTrue();
                 assertThat(isAdmitted(neighbor, db)).isTrue();
                 assertThat(isAdmitted(plainApi, plainDb)).isTrue();
 
