@@ -74,7 +74,8 @@ final class ServiceMap {
     private static Set<String> hosts(ServicesReply.Service service, Map<String, Set<String>> taskNodes) {
         var hosts = new HashSet<String>();
         service.backends().forEach(backend -> hosts.add(backend.node()));
-        if (service.id() instanceof String id) {
+        String id = service.id();
+        if (id != null) {
             hosts.addAll(taskNodes.getOrDefault(id, Set.of()));
         }
         return hosts;
