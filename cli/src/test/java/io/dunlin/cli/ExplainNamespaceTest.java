@@ -82,8 +82,8 @@ class ExplainNamespaceTest {
 
     /** Replaces the firewall of a namespace with one rule for incoming packets. */
     private static void filter(String namespace, String rule) {
-        String rules = "flush ruleset; table inet f { chain in { type filter hook input priority 0; %s; }; }";
-        lab().namespaces().run(namespace, "nft", rules.formatted(rule)).orFail();
+        String rules = "flush ruleset; table inet f { chain in { type filter hook input priority 0; " + rule + "; }; }";
+        lab().namespaces().run(namespace, "nft", rules).orFail();
     }
 
     private static MemoryCommands.Result explain(String line) {

@@ -139,7 +139,7 @@ class RunCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --relay=off                             | --relay: "off": expected true or false
+            --relay=never                           | --relay: "never": expected true or false
             --relay-max-pairs=0                     | --relay-max-pairs: invalid number
             --relay-max-rate=fast                   | --relay-max-rate: "fast" is not a valid rate
             --tls-listen=0                          | --tls-listen: "0" has an invalid port
