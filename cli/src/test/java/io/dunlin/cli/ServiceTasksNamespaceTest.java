@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,14 +197,21 @@ class ServiceTasksNamespaceTest {
                         .isPresent());
     }
 
-    /** Returns the names of the remaining task namespaces. */
-    private static List<String> namespaces() {
+    /** Returns the remaining namespaces of this swarm's tasks. Tests that run at the same time have their own. */
+    private List<String> namespaces() {
         try (Stream<Path> all = Files.list(Path.of("/run/netns"))) {
             return all.map(each -> each.getFileName().toString())
                     .filter(name -> name.matches("dunlin-[0-9a-z]{25}"))
+                    .filter(name -> IntStream.rangeClosed(1, 3).anyMatch(host -> hasUsed(host, name)))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private boolean hasUsed(int host, String namespace) {
+        String task = namespace.substring("dunlin-".length());
+        return swarm.host(host).logText().contains(namespace)
+                || Files.exists(directory.resolve("h" + host + "/state/tasks/" + task));
     }
 }
