@@ -381,12 +381,15 @@ final class TcpScenario implements AutoCloseable {
                 end.name + " setSoTimeout", () -> end.socket().setSoTimeout(isVirtual ? LONG_MILLIS : SHORT_MILLIS));
         if (choice > 1) {
             transcript.call(end.name + " read", end.in::read);
-            return;
+        } else {
+            transcript.callInterrupted(end.name + " read", isVirtual, end.in::read);
+            state(end);
         }
-        transcript.callInterrupted(end.name + " read", isVirtual, end.in::read);
-        state(end);
         if (isVirtual) {
             closed(end);
+        } else {
+            // The JDK counts a pause of the thread against the timeout, even in a read that need not wait.
+            transcript.run(end.name + " setSoTimeout", () -> end.socket().setSoTimeout(LONG_MILLIS));
         }
     }
 
