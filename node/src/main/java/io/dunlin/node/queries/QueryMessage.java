@@ -32,8 +32,8 @@ record QueryMessage(Kind kind, int topic, long id, String from, String to, Bytes
         /** A response whose content is the reason, as text. */
         REFUSAL,
         /**
-         * A response without content, which is not signed because the gossip thread sends it. Whoever could forge it
-         * could also drop the query.
+         * A response without content, which is not signed because the gossip thread sends it. A node that could forge
+         * it could also drop the query.
          */
         BUSY
     }
