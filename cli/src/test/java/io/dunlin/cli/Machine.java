@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.testkit.Program;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -96,6 +97,16 @@ final class Machine {
             running.destroy();
             running.onExit().completeOnTimeout(running, 60, TimeUnit.SECONDS).join();
             kill();
+        }
+    }
+
+    /** Kills the programs that have outlived this host's node, and deletes their namespaces. */
+    void killTasks() {
+        String[] tasks = disk.resolve("state/tasks").toFile().list();
+        for (String task : tasks == null ? new String[0] : tasks) {
+            // The shell that records a program's status leads its session.
+            String script = "pgrep -f \"$0/status\" | xargs -r -n 1 pkill -KILL -s; ip netns del \"dunlin-$1\"";
+            Program.run(NamespaceLab.SHORT, List.of("sh", "-c", script, disk + "/state/tasks/" + task, task));
         }
     }
 

@@ -169,6 +169,7 @@ final class SwarmLab implements AutoCloseable {
     @Override
     public void close() {
         hosts.forEach(Machine::kill);
+        hosts.forEach(Machine::killTasks);
         namespaces.close();
     }
 }
