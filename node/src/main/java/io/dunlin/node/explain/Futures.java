@@ -23,7 +23,7 @@ final class Futures {
         try {
             var _ = check.get(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException _) {
-            // The caller goes on without the result, or gets the exception from resultOf.
+            // The caller continues without the result, or gets the exception from resultOf.
         }
     }
 }

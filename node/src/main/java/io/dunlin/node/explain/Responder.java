@@ -186,7 +186,7 @@ public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sour
                         open.port().target(),
                         open.port().isOnHost(),
                         open.numbers().contains(port.number()),
-                        // This node's own explanation goes on to make its own attempts.
+                        // When this node asks itself, its explanation makes the attempts.
                         isOwnQuery || !mayConnect.getAsBoolean() ? Attempt.Outcome.SKIPPED : attempt(vni, open));
             }
         }
