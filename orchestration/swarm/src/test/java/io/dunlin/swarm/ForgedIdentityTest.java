@@ -41,10 +41,12 @@ import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,8 +85,12 @@ class ForgedIdentityTest {
     private IpAddress db;
     private int plans;
 
+    /** Keeps the listener reachable, because the garbage collector would close it. */
+    private ServerSocket listener;
+
     @AfterEach
     void close() throws IOException {
+        Reference.reachabilityFence(listener);
         while (!nodes.isEmpty()) {
             nodes.pop().close();
         }
@@ -260,7 +266,7 @@ class ForgedIdentityTest {
         for (ServiceEntry service : manager.assignments().orElseThrow().view().services()) {
             var _ = honest.service(ServiceSettings.spec(service));
         }
-        var _ = honest.attach(EndpointSpec.named("db.1.dbtask").sockets())
+        listener = honest.attach(EndpointSpec.named("db.1.dbtask").sockets())
                 .serverSocketFactory()
                 .createServerSocket(PORT, 1000);
     }

@@ -18,12 +18,16 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +44,18 @@ class VerifiedCallerTest {
 
     private final BlockingQueue<Endpoint> tasks = new LinkedBlockingQueue<>();
 
+    /** Keeps the listeners reachable, because the garbage collector would close them. */
+    private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+
     @TempDir
     private Path directory;
+
+    @AfterEach
+    void closeListeners() throws IOException {
+        for (ServerSocket listener : listeners) {
+            listener.close();
+        }
+    }
 
     @Test
     void onlyTasksAndScopedNodesInEncryptedNetworksAreVerified() throws Exception {
@@ -135,8 +149,8 @@ class VerifiedCallerTest {
         return network.caller(addressOf(endpoint)).orElseThrow();
     }
 
-    private static Endpoint listen(Endpoint endpoint) throws IOException {
-        var _ = endpoint.serverSocketFactory().createServerSocket(PORT, 1000);
+    private Endpoint listen(Endpoint endpoint) throws IOException {
+        listeners.add(endpoint.serverSocketFactory().createServerSocket(PORT, 1000));
         return endpoint;
     }
 
