@@ -119,6 +119,14 @@ public final class NodePeers {
         }
     }
 
+    /** Returns whether a node announces that it has no UDP path, although it is not behind NAT. */
+    boolean isUdpBlocked(String name) {
+        synchronized (node.lock()) {
+            AnnouncedPeer peer = node.peers().vteps().withPaths(name);
+            return peer != null && peer.paths().isUdpBlocked();
+        }
+    }
+
     /**
      * Waits until the given node is known and alive.
      *

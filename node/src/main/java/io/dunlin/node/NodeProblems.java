@@ -77,6 +77,9 @@ record NodeProblems(
             return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
         }
         if (peer.path().state() != PeerPath.State.BLOCKED) {
+            if (node.peers().isUdpBlocked(peer.name())) {
+                return Optional.of(ofBlockedUdp(subject, node.config().port()));
+            }
             PeerPath direct = directPaths.get().get(peer.name());
             if (direct == null || direct.state() != PeerPath.State.BLOCKED) {
                 return Optional.empty();
@@ -94,6 +97,14 @@ record NodeProblems(
                         + " node is behind NAT or a firewall, and no member that both nodes reach relays for them"
                 : "gossip gets through, but workload traffic does not: check the UDP port of the data path";
         return Optional.of(new Problem(Problem.NODE, subject, detail));
+    }
+
+    static Problem ofBlockedUdp(String subject, int port) {
+        return new Problem(
+                Problem.NODE,
+                subject,
+                "it is not behind NAT, but UDP port " + port + " is blocked, so its workload traffic takes slower TCP"
+                        + " links: check the firewalls on and between the hosts");
     }
 
     /** Returns the peers that cannot reach this node because its data path listens on a free port. */

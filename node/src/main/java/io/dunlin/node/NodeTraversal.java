@@ -21,6 +21,7 @@ import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.routes.RelayLimits;
 import io.dunlin.node.traversal.NatReport;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -128,9 +129,22 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
                 : ordinary.with(new NodeRecord.Paths(
                         Bytes.wrap(current.publicKey()),
                         isOutboundOnly,
+                        isUdpBlocked(reachability()),
                         options.relay().isEnabled(),
                         context.underlayMtu(),
                         isOutboundOnly ? List.of() : otherAddresses));
+    }
+
+    /**
+     * Returns whether this node lacks UDP although members see it at its own address, which points to a forgotten
+     * firewall rule. Behind NAT, or with links over TLS or through a proxy, a network without UDP is expected.
+     */
+    private boolean isUdpBlocked(Reachability own) {
+        InetSocketAddress seen = own.observedAddress();
+        return own.nat() == Reachability.Nat.NO_UDP
+                && seen != null
+                && List.of(context.dataPath(), context.reachedAt()).contains(IpAddress.of(seen.getAddress()))
+                && own.links().stream().allMatch(link -> link.transport().equals("tcp"));
     }
 
     void onGossipStarted(Gossip gossip) {
@@ -266,6 +280,9 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
                     "it is behind NAT or a firewall, and has no link to any member: check its outgoing TCP"
                             + " connections"));
         }
+        if (own.membersWithoutSupport().isEmpty() && isUdpBlocked(own)) {
+            return List.of(NodeProblems.ofBlockedUdp("this node", context.config().port()));
+        }
         return own.membersWithoutSupport().stream()
                 .map(name -> new Problem(
                         Problem.NODE,
@@ -384,6 +401,11 @@ final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
 
     @Override
     public void onKeyRenewed() {
+        announce();
+    }
+
+    @Override
+    public void onNatChanged() {
         announce();
     }
 

@@ -271,6 +271,25 @@ class NatTraversalNamespaceTest {
     }
 
     @Test
+    void joiningWithoutUdpIsAProblemOnlyForANodeThatIsNotBehindNat() throws IOException {
+        lab.router(1, Router.TCP_ONLY);
+        lab.publicHost("b", "192.168.39.2/24");
+        lab.nft("b", "table ip wall { chain in { type filter hook input priority 0; udp dport 4789 drop; }; }");
+        lab.start("a", SEED);
+        OverlayNode laptop = lab.start("laptop", lab.behind("laptop", 1, 2));
+        Await.await(lab::describe, () -> laptop.paths().reachability().nat() == Reachability.Nat.NO_UDP);
+        lab.start("b", "192.168.39.2");
+
+        String problem = ": it is not behind NAT, but UDP port 4789 is blocked";
+        Await.await(lab::describe, () -> problemsOf("a").contains("node b" + problem));
+        assertThat(problemsOf("b")).contains("this node" + problem);
+        assertThat(problemsOf("a")).doesNotContain("node laptop");
+
+        lab.nft("b", "flush ruleset");
+        Await.await(lab::describe, () -> lab.node("a").health().problems().isEmpty());
+    }
+
+    @Test
     void aRelayedPathThatCarriesNothingIsReported() throws IOException {
         lab.router(1, Router.SYMMETRIC);
         lab.router(2, Router.SYMMETRIC);

@@ -83,6 +83,9 @@ public final class PathAgent {
 
         /** Reports that the {@linkplain PathAgent#publicKey public key} has changed, and must be announced. */
         void onKeyRenewed();
+
+        /** Reports that the result of {@link PathAgent#nat} has changed. */
+        void onNatChanged();
     }
 
     /**
@@ -363,7 +366,11 @@ public final class PathAgent {
                 reports.put(peer, PathSnapshot.of(path, status(path), silentPaths.isSilent(path), path(peer)));
             }
             paths = reports;
+            NatReport before = nat;
             nat = finder.nat();
+            if (!nat.equals(before)) {
+                node.onNatChanged();
+            }
         }
         wakeAt(deadline);
     }

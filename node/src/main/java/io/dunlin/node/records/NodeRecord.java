@@ -52,6 +52,7 @@ public record NodeRecord(
     private static final int OUTBOUND_ONLY = 8;
     private static final int RELAYS = 16;
     private static final int ENFORCES_POLICIES = 32;
+    private static final int UDP_BLOCKED = 64;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -71,12 +72,18 @@ public record NodeRecord(
      *
      * @param publicKey the X25519 key of this run of the node
      * @param isOutboundOnly whether the node cannot be dialed
+     * @param isUdpBlocked whether the node is not behind NAT, and still has no UDP path to any of its home nodes
      * @param relays whether the node forwards packets between other members
      * @param mtu the MTU of the node's underlay, {@value #MIN_MTU} to 65,535 bytes
      * @param otherAddresses up to {@value #MAX_VTEPS} further addresses at which the data path listens, on the same port
      */
     public record Paths(
-            Bytes publicKey, boolean isOutboundOnly, boolean relays, int mtu, List<IpAddress> otherAddresses) {
+            Bytes publicKey,
+            boolean isOutboundOnly,
+            boolean isUdpBlocked,
+            boolean relays,
+            int mtu,
+            List<IpAddress> otherAddresses) {
         static final int KEY_BYTES = 32;
         static final int MIN_MTU = 68;
 
@@ -96,7 +103,10 @@ public record NodeRecord(
         }
 
         private int flags() {
-            return SUPPORTS_PATHS | (isOutboundOnly ? OUTBOUND_ONLY : 0) | (relays ? RELAYS : 0);
+            return SUPPORTS_PATHS
+                    | (isOutboundOnly ? OUTBOUND_ONLY : 0)
+                    | (isUdpBlocked ? UDP_BLOCKED : 0)
+                    | (relays ? RELAYS : 0);
         }
     }
 
@@ -229,7 +239,13 @@ public record NodeRecord(
         }
         return in.isMalformed()
                 ? null
-                : new Paths(publicKey, (flags & OUTBOUND_ONLY) != 0, (flags & RELAYS) != 0, mtu, addresses);
+                : new Paths(
+                        publicKey,
+                        (flags & OUTBOUND_ONLY) != 0,
+                        (flags & UDP_BLOCKED) != 0,
+                        (flags & RELAYS) != 0,
+                        mtu,
+                        addresses);
     }
 
     private static @Nullable FreePort freePort(RecordReader in, int clusterPort) {

@@ -133,7 +133,7 @@ class PeerVtepsTest {
     }
 
     private static Row withPaths(String owner, IpAddress address, boolean isOutboundOnly) {
-        var paths = new NodeRecord.Paths(Bytes.wrap(new byte[32]), isOutboundOnly, true, 1500, List.of());
+        var paths = new NodeRecord.Paths(Bytes.wrap(new byte[32]), isOutboundOnly, false, true, 1500, List.of());
         return row(owner, 1, NodeRecord.of(PORT, address, PORT, 1).with(paths));
     }
 

@@ -170,9 +170,9 @@ class GossipedRecordsTest {
                 + "06fd000000000000000000000000000001";
         String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "0d" + key + "0500" + "00";
         var relayRecord = NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 4789, 0x7fcafe01)
-                .with(new NodeRecord.Paths(bytes(key), false, true, 1500, List.of(IpAddress.parse("fd00::1"))));
+                .with(new NodeRecord.Paths(bytes(key), false, false, true, 1500, List.of(IpAddress.parse("fd00::1"))));
         var outboundOnlyRecord =
-                FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, false, 1280, List.of()));
+                FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, false, false, 1280, List.of()));
         assertThat(relayRecord.encode()).isEqualTo(bytes(relay));
         assertThat(NodeRecord.decode(bytes(relay))).contains(relayRecord);
         assertThat(outboundOnlyRecord.encode()).isEqualTo(bytes(outboundOnly));
@@ -185,6 +185,16 @@ class GossipedRecordsTest {
         assertThat(NodeRecord.decode(bytes(relay.replace("05dc", "0043"))))
                 .as("an MTU below 68")
                 .isEmpty();
+    }
+
+    @Test
+    void aNodeRecordSaysThatUdpIsBlocked() {
+        String key = "5a".repeat(32);
+        String encoded = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "4d" + key + "0500" + "00";
+        var blocked = FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, true, false, 1280, List.of()));
+
+        assertThat(blocked.encode()).isEqualTo(bytes(encoded));
+        assertThat(NodeRecord.decode(bytes(encoded))).contains(blocked);
     }
 
     @Test
