@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +34,9 @@ final class ServiceCallers {
 
     private static final int MAX_NAMES = 10;
     private static final String OUTSIDE = "outside";
+
+    /** The names of temporary endpoints. They are counters, so a rule would admit whoever gets the name next. */
+    private static final Pattern TEMPORARY = Pattern.compile("(explain|forward)-\\d+");
 
     private final ServicesReply.Service service;
     private final Set<String> hosts;
@@ -59,8 +63,9 @@ final class ServiceCallers {
      */
     ServiceMapReply.Service describe(boolean isComplete, Instant now) {
         List<RecentFlow> calls = latest(flow -> isFromHost(flow) && needsRule(flow));
-        List<RecentFlow> unadmitted =
-                calls.stream().filter(flow -> !isAdmitted(flow)).toList();
+        List<RecentFlow> unadmitted = calls.stream()
+                .filter(flow -> !isAdmitted(flow) && !isTemporary(flow))
+                .toList();
         List<String> missing = unadmitted.stream()
                 .flatMap(flow -> flow.rule().stream())
                 .map(AccessRule::toString)
@@ -93,6 +98,7 @@ final class ServiceCallers {
                 notes,
                 "Left out, because rules do not trust their names: ",
                 names(unadmitted, flow -> flow.rule().isEmpty()));
+        note(notes, "Left out: the temporary endpoints ", names(calls, ServiceCallers::isTemporary));
         note(notes, "Left out: the port scans of ", names(flows, RecentFlow::isScan));
         note(
                 notes,
@@ -154,6 +160,11 @@ final class ServiceCallers {
         return caller.endpoint().isEmpty()
                 ? OUTSIDE
                 : caller.services().stream().findFirst().orElse(caller.endpoint());
+    }
+
+    private static boolean isTemporary(RecentFlow flow) {
+        return flow.caller().services().isEmpty()
+                && TEMPORARY.matcher(flow.caller().endpoint()).matches();
     }
 
     /** Returns the latest matching flow of each calling endpoint and port, without scans. */

@@ -83,11 +83,13 @@ class ServiceMapTest {
         flows.addFirst(new Seen(
                 marked.contains("by-x") ? "x" : "n",
                 marked.contains("ops") ? "ops" : "shop",
-                Side.of(
-                        rule.kind() == AccessRule.Kind.OUTSIDE ? "" : rule.name(),
-                        marked.contains("second") ? 2 : 1,
-                        "n",
-                        !marked.contains("scoped") && !marked.contains("untrusted")),
+                rule.kind() == AccessRule.Kind.ENDPOINT
+                        ? new Side(rule.name(), "n", List.of(), IpAddress.parse("10.0.0.9"), true)
+                        : Side.of(
+                                rule.kind() == AccessRule.Kind.OUTSIDE ? "" : rule.name(),
+                                marked.contains("second") ? 2 : 1,
+                                "n",
+                                !marked.contains("scoped") && !marked.contains("untrusted")),
                 Side.of("db", 1, marked.contains("on-x") ? "x" : "n", true),
                 rule.protocol(),
                 rule.firstPort(),
@@ -153,6 +155,19 @@ class ServiceMapTest {
                         "api:5433 no-answer1",
                         "stats:8125 allowed1",
                         "api:5432 allowed2");
+    }
+
+    @Test
+    void temporaryEndpointsGetNoRules() {
+        call("endpoint=explain-2:80/tcp", DENIED);
+        call("endpoint=forward-1:80/tcp", DENIED);
+        call("endpoint=forward-proxy:80/tcp", DENIED);
+
+        assertThat(db("api").command()).endsWith(" --allow-from-add endpoint=forward-proxy:80/tcp");
+        assertThat(db("api").notes())
+                .containsExactly(
+                        "Check that these callers should have access: forward-proxy.",
+                        "Left out: the temporary endpoints explain-2, forward-1.");
     }
 
     @Test
