@@ -79,8 +79,7 @@ final class CaptureOutput extends OutputStream {
         try {
             out.write(bytes, offset, length);
         } catch (IOException e) {
-            // The JDK reports EPIPE only by its message.
-            if ("Broken pipe".equals(e.getMessage())) {
+            if (StandardOutput.isClosedPipe(e)) {
                 throw new ReaderExitedException(name, e);
             }
             throw new IOException("cannot write " + name + ": " + e.getMessage(), e);

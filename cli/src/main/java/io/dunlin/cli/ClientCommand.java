@@ -106,7 +106,7 @@ abstract class ClientCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         do {
             print(out, format);
-        } while (shouldRepeat(out));
+        } while (!out.checkError() && shouldRepeat(out));
         return exitCode();
     }
 

@@ -5,6 +5,9 @@ import io.dunlin.cli.service.ImageArguments;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.LinkedHashMap;
@@ -20,14 +23,20 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        System.exit(run(new FileOutputStream(FileDescriptor.out), System.err, Terminal::detect, arguments));
+    }
+
+    /** Runs a command line, which fails if its output cannot be written. */
+    static int run(OutputStream stdout, OutputStream stderr, Supplier<Terminal> terminal, String... arguments) {
         // Use the terminal's charset, as System.out does. PrintWriter would default to UTF-8.
-        Charset out = System.out.charset();
-        int code = run(
-                new PrintWriter(System.out, true, out),
-                new PrintWriter(System.err, true, out),
-                Terminal::detect,
-                arguments);
-        System.exit(code);
+        Charset charset = System.out.charset();
+        var output = new StandardOutput(stdout);
+        var out = new PrintWriter(output, true, charset);
+        var err = new PrintWriter(stderr, true, charset);
+        int code = run(out, err, terminal, arguments);
+        out.flush();
+        output.error().ifPresent(err::println);
+        return code == ExitCode.OK && output.error().isPresent() ? ExitCode.FAILED : code;
     }
 
     /** Runs a command line and returns its exit code without exiting the JVM. */

@@ -54,7 +54,10 @@ final class TraceCommand implements Callable<Integer> {
         FlowSelection selection = filter.selection();
         PrintWriter out = spec.commandLine().getOut();
         try (var client = ControlClient.connect(nodeOptions.socket())) {
-            client.trace(packets, selection, line -> out.println(PrintableText.of(line)));
+            client.trace(packets, selection, line -> {
+                out.println(PrintableText.of(line));
+                return !out.checkError();
+            });
         }
         return ExitCode.OK;
     }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Sends requests to a running node through its control socket. A request that the node rejects causes a {@link BadInput}.
@@ -93,11 +94,11 @@ public final class ControlClient implements AutoCloseable {
 
     /**
      * Traces the next {@code packets} packets, and passes one line per packet to {@code lines} as it arrives. Returns
-     * after the last packet.
+     * after the last packet, or when {@code lines} returns false.
      *
      * @param filter valid filters
      */
-    public void trace(int packets, FlowSelection filter, Consumer<String> lines) throws IOException {
+    public void trace(int packets, FlowSelection filter, Predicate<String> lines) throws IOException {
         if (!filter.equals(new FlowSelection(null, null, null))) {
             // Version 0.3.0 ignores the unknown fields of a trace, but it rejects a request for flows.
             try {
@@ -107,8 +108,9 @@ public final class ControlClient implements AutoCloseable {
             }
         }
         write(RequestCodec.encode(TracePackets.of(packets, filter)));
-        for (StreamReply reply = nextMessage(); reply.end() == null; reply = nextMessage()) {
-            lines.accept(String.valueOf(reply.line()));
+        StreamReply reply = nextMessage();
+        while (reply.end() == null && lines.test(String.valueOf(reply.line()))) {
+            reply = nextMessage();
         }
     }
 

@@ -73,7 +73,7 @@ class ControlClientTest {
                 var node = listener.accept()) {
             node.write(ByteBuffer.wrap("{\"error\":\"unknown request\"}\n".getBytes(StandardCharsets.UTF_8)));
 
-            assertThatThrownBy(() -> client.trace(1, new FlowSelection(null, "db", null), _ -> {}))
+            assertThatThrownBy(() -> client.trace(1, new FlowSelection(null, "db", null), _ -> true))
                     .hasMessageContaining("cannot filter a trace");
         }
     }
