@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
@@ -110,7 +111,29 @@ public final class ControlClient implements AutoCloseable {
         write(RequestCodec.encode(TracePackets.of(packets, filter)));
         StreamReply reply = nextMessage();
         while (reply.end() == null && lines.test(String.valueOf(reply.line()))) {
-            reply = nextMessage();
+            reply = nextTraced();
+        }
+    }
+
+    /** The node drops a slow reader without a message. While it is up, it has no other reason to disconnect. */
+    private StreamReply nextTraced() throws IOException {
+        try {
+            return nextMessage();
+        } catch (IOException e) {
+            if (e instanceof ClosedChannelException || !isNodeUp()) {
+                throw e;
+            }
+            throw new IOException(
+                    "the node ended the trace, because its output was read too slowly: write it to a file", e);
+        }
+    }
+
+    private boolean isNodeUp() {
+        try {
+            var _ = exchange(RequestCodec.encode(new GetStats()), JsonNode.class, timeout, this::abort);
+            return true;
+        } catch (IOException | BadInput _) {
+            return false;
         }
     }
 
