@@ -59,6 +59,9 @@ final class FlowsCommand extends ClientCommand {
         }
         FlowsReply reply =
                 node.send(new ListFlows(allNodes ? "cluster" : null, only.endpoint(), only.service(), only.verdict()));
+        if (reply.flows().isEmpty()) {
+            filter.unknownNames(node).forEach(this::printNotice);
+        }
         return new Output(
                 reply,
                 reply.flows(),

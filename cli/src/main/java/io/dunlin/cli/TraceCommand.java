@@ -54,6 +54,8 @@ final class TraceCommand implements Callable<Integer> {
         FlowSelection selection = filter.selection();
         PrintWriter out = spec.commandLine().getOut();
         try (var client = ControlClient.connect(nodeOptions.socket())) {
+            filter.unknownNames(client)
+                    .forEach(line -> spec.commandLine().getErr().println(PrintableText.of(line)));
             client.trace(packets, selection, line -> {
                 out.println(PrintableText.of(line));
                 return !out.checkError();
