@@ -131,6 +131,12 @@ final class FlowCheck {
                             + " stall until this node has adapted, which takes about a minute");
         } else if (path.isReduced(flow.source().maxPacket())) {
             report.add(Stage.PATH, Status.WARNING, path.describe() + ", and the node has adapted to this small MTU");
+        } else if (path.isDetour()) {
+            report.add(
+                    Stage.PATH,
+                    Status.WARNING,
+                    path.describe() + "; for a faster path, allow UDP between the nodes' data-path ports"
+                            + " (see \"overlay-node netcheck\" on both)");
         } else {
             report.ok(Stage.PATH, path.describe());
         }

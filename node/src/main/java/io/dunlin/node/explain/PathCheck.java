@@ -97,6 +97,11 @@ record PathCheck(@Nullable PathStatus path, boolean isAnswered, int sent, int ar
         return sent != 0 && sent < Math.min(maxPacket, MAX_PROBE);
     }
 
+    /** Returns whether the traffic takes a relay or a TCP link, for lack of a UDP path between the two nodes. */
+    boolean isDetour() {
+        return path != null && (path.kind() == PathStatus.Kind.RELAYED || path.kind() == PathStatus.Kind.LINK);
+    }
+
     /** Returns the underlay address and port of the first hop. */
     String firstHop() {
         InetSocketAddress address = path == null ? null : path.address();

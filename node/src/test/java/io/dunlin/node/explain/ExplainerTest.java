@@ -1,0 +1,56 @@
+package io.dunlin.node.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.node.ExplainNodes;
+import io.dunlin.node.Explanation;
+import io.dunlin.node.PathStatus;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks the texts of explanations. To avoid timeouts, a test can replace what the client's node observes. */
+@Timeout(60)
+class ExplainerTest {
+    private static ExplainNodes nodes;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new ExplainNodes(189);
+        nodes.listen(nodes.db, 80);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        nodes.close();
+    }
+
+    /** Explains a connection of the client, with fixed results for the named methods of {@link NodeView}. */
+    private static Explanation explain(String target, Map<String, Object> results) throws InterruptedException {
+        NodeView real = ExplainNodes.view(nodes.a);
+        var view = (NodeView) Proxy.newProxyInstance(
+                NodeView.class.getClassLoader(),
+                new Class<?>[] {NodeView.class},
+                (_, method, arguments) -> results.containsKey(method.getName())
+                        ? results.get(method.getName())
+                        : method.invoke(real, arguments));
+        return new Explainer(view)
+                .explain(real.endpoint(ExplainNodes.VNI, "client").orElseThrow(), target);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LINK", "RELAYED"})
+    void aPathWithoutDirectUdpIsAWarningWithARemedy(PathStatus.Kind kind) throws InterruptedException {
+        var path = Optional.of(new PathStatus("b", kind, "c", null, null));
+
+        assertThat(explain("db.1:80", Map.of("path", path, "ping", path)).toString())
+                .containsPattern("path +warning .*allow UDP")
+                .endsWith("\nreachable");
+    }
+}
