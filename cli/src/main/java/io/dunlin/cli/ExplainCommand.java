@@ -2,10 +2,14 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ExplainReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NodeRequests.Explain;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,7 +50,7 @@ final class ExplainCommand extends ClientCommand {
 
     @Override
     Output execute(ControlClient node) throws IOException {
-        ExplainReply reply = node.send(new Explain(target, from, network));
+        ExplainReply reply = ask(node);
         isReachable = reply.verdict().equals(ExplainReply.REACHABLE);
         var lines = new ArrayList<String>();
         for (ExplainReply.Step step : reply.steps()) {
@@ -57,6 +61,23 @@ final class ExplainCommand extends ClientCommand {
             lines.add("fix: " + reply.remedy());
         }
         return new Output(reply, lines);
+    }
+
+    /** Sends the request. If it is rejected, and the node does not know the network, names those that it knows. */
+    private ExplainReply ask(ControlClient node) throws IOException {
+        try {
+            return node.send(new Explain(target, from, network));
+        } catch (BadInput e) {
+            if (network == null) {
+                throw e;
+            }
+            List<String> known = node.send(new ListNetworks(null)).networks().stream()
+                    .map(NetworksReply.Network::name)
+                    .toList();
+            throw known.isEmpty() || known.contains(network)
+                    ? e
+                    : new BadInput(e.getMessage() + "; this node knows the networks " + String.join(", ", known), e);
+        }
     }
 
     @Override

@@ -119,4 +119,14 @@ class ExplainCommandTest {
         assertThat(result.out() + result.err()).contains(message);
         assertThat(result.code()).isEqualTo(code);
     }
+
+    @Test
+    void anUnknownNetworkIsAnsweredWithTheKnownOnes(@TempDir Path other) throws IOException {
+        try (var swarm = new MemoryCommands(other)) {
+            swarm.ok("network create backend");
+
+            assertThat(explain(swarm.socket(), "--network bakend web:80").err())
+                    .containsPattern("bakend.*; this node knows the networks .*backend");
+        }
+    }
 }

@@ -12,6 +12,7 @@ import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -170,6 +171,7 @@ public record Explainer(NodeView node) {
         Optional<String> owner =
                 node.nodeCalled(target.literal().map(IpAddress::toString).orElse(host));
         Optional<String> problem = node.clusterProblem();
+        Optional<String> task = taskCalled(source, host);
         if (owner.isPresent() && source == null) {
             new PublishedPortCheck(node, owner.get(), target, report).run();
         } else if (owner.isPresent()) {
@@ -179,6 +181,8 @@ public record Explainer(NodeView node) {
                     "connections from an endpoint to a host are not followed",
                     "test the published port on a node that is not an agent, without --from or --network: overlay-node"
                             + " explain " + target);
+        } else if (task.isPresent()) {
+            report.fail(Stage.NAME, unknown, "use the task's full name, " + task.get() + ", or its service's name");
         } else if (problem.isPresent()) {
             report.fail(
                     Stage.NAME,
@@ -199,6 +203,18 @@ public record Explainer(NodeView node) {
                     "check the name with \"overlay-node service ls\" and \"overlay-node status\"; in a swarm, only a"
                             + " manager knows all networks");
         }
+    }
+
+    /** Returns the full name of the task in a slot such as {@code web.1}. Only that name resolves. */
+    private Optional<String> taskCalled(@Nullable LocalEndpoint source, String slot) {
+        String prefix = slot.toLowerCase(Locale.ROOT) + ".";
+        List<NetworkSpec> networks = source == null ? node.networks() : List.of(source.network());
+        return networks.stream()
+                .flatMap(network -> ServiceState.behind(node, network, slot.replaceFirst("\\.\\d+$", "")).stream())
+                .flatMap(state -> state.service().backends().stream())
+                .map(Backend::name)
+                .filter(name -> name.toLowerCase(Locale.ROOT).startsWith(prefix) && LegalName.isLegal(name))
+                .findFirst();
     }
 
     private static void addOtherNetwork(@Nullable LocalEndpoint source, Target target, String other, Report report) {

@@ -31,8 +31,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
             report.fail(
                     Stage.VIRTUAL_IP,
                     service.whyNotOffered(port),
-                    "use one of those ports, or recreate the service: overlay-node service create " + service.name()
-                            + " --port " + port + " ...");
+                    "use one of those ports, or remove the service and create it again with \"--port " + port
+                            + "\" added to its options");
             return;
         }
         report.ok(Stage.VIRTUAL_IP, vip + " of service " + service.name() + " forwards to port " + target);

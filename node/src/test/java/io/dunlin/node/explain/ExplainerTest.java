@@ -2,15 +2,18 @@ package io.dunlin.node.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ExplainNodes;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.PathStatus;
+import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,5 +55,23 @@ class ExplainerTest {
         assertThat(explain("db.1:80", Map.of("path", path, "ping", path)).toString())
                 .containsPattern("path +warning .*allow UDP")
                 .endsWith("\nreachable");
+    }
+
+    @Test
+    void theSlotOfATaskLeadsToItsFullName() throws IOException, InterruptedException {
+        nodes.onB.attach(EndpointSpec.named("web.1.4flvb8").service("web").sockets());
+        nodes.service(ServiceSpec.named("web"));
+
+        assertThat(explain("web.1:80", Map.of()).remedy().orElseThrow()).contains("web.1.4flvb8");
+        assertThat(nodes.a.explain("web.1:80").remedy().orElseThrow()).contains("web.1.4flvb8");
+        assertThat(explain("web.2:80", Map.of()).remedy().orElseThrow()).contains("check the name");
+    }
+
+    @Test
+    void theRemedyForAMissingPortFitsAServiceWithTasks() throws IOException, InterruptedException {
+        nodes.service(ServiceSpec.named("api").port(8080));
+
+        assertThat(explain("api:80", Map.of()).remedy().orElseThrow())
+                .endsWith("create it again with \"--port 80/tcp\" added to its options");
     }
 }
