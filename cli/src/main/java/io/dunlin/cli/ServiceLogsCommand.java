@@ -36,9 +36,6 @@ final class ServiceLogsCommand implements Callable<Integer> {
     /** The most lines per task in a snapshot. */
     private static final int MAX_SNAPSHOT_LINES = 10_000;
 
-    /** How a node of version 0.2.0 begins its reply to a request that it does not know. */
-    private static final String UNKNOWN_REQUEST = "a request is {\"ask\":";
-
     @Parameters(index = "0", paramLabel = "SERVICE|TASK", description = "The service name, or a task ID.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
@@ -106,7 +103,7 @@ final class ServiceLogsCommand implements Callable<Integer> {
                     : ExitCode.FAILED;
         } catch (BadInput e) {
             // After an upgrade of the package, the node may still be running version 0.2.0.
-            if (!String.valueOf(e.getMessage()).contains(UNKNOWN_REQUEST)) {
+            if (!ControlClient.OUTDATED_NODE.equals(e.getMessage())) {
                 throw e;
             }
             if (!fitsSnapshot) {

@@ -33,6 +33,10 @@ import java.util.function.Predicate;
  * <p>Not thread-safe, except that any thread may call {@link #close} to abort a request.
  */
 public final class ControlClient implements AutoCloseable {
+    /** The message of the {@link BadInput} for a request that the node does not know. */
+    public static final String OUTDATED_NODE =
+            "the node's version does not support this command: upgrade the node, and restart it";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The delay before the user is notified that a request is still in progress. */

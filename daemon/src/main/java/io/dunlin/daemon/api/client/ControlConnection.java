@@ -15,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /**
  * The client side of one control socket connection, which carries one request and its replies as newline-delimited
@@ -23,6 +24,9 @@ import java.nio.file.Path;
 final class ControlConnection implements AutoCloseable {
     /** The maximum size of a reply in bytes, large enough for the status of a node with many networks. */
     private static final int MAX_REPLY_BYTES = 8 << 20;
+
+    /** How a node begins its reply to a request that it does not know. The second form is that of version 0.2.0. */
+    private static final Pattern UNKNOWN_REQUEST = Pattern.compile("unknown request \"|a request is \\{\"ask\":");
 
     private final SocketChannel channel;
     private final LineChannel lines;
@@ -85,8 +89,11 @@ final class ControlConnection implements AutoCloseable {
                         new IOException("the node closed the connection: it has stopped or is overloaded (try again)"));
         JsonNode reply = Json.MAPPER.readTree(line);
         if (reply.has("error")) {
+            String error = reply.path("error").asText();
             throw new BadInput(
-                    "the node rejected the request: " + reply.path("error").asText());
+                    UNKNOWN_REQUEST.matcher(error).lookingAt()
+                            ? ControlClient.OUTDATED_NODE
+                            : "the node rejected the request: " + error);
         }
         try {
             return Json.MAPPER.treeToValue(reply, type);
