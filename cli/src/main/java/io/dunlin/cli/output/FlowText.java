@@ -40,7 +40,8 @@ public final class FlowText {
         for (ServiceMapReply.Service service : map.services()) {
             String title = comment(service.network() + "/" + service.name());
             lines.add("");
-            lines.add(service.command().isEmpty() ? title + ": no rules to suggest" : title);
+            boolean isEmpty = service.command().isEmpty() && service.notes().isEmpty();
+            lines.add(isEmpty ? title + ": no rules to suggest" : title);
             service.notes().forEach(note -> lines.add(comment(note)));
             if (!service.command().isEmpty()) {
                 lines.add(service.command());

@@ -15,6 +15,16 @@ class FlowTextTest {
         var map = new ServiceMapReply(List.of(service), List.of(), List.of(text), Instant.EPOCH.toString(), 1);
 
         assertThat(FlowText.suggestions(map, Instant.EPOCH))
-                .endsWith("# Incomplete: abcdef", "", "# shop/abcdef: no rules to suggest", "# abcdef");
+                .endsWith("# Incomplete: abcdef", "", "# shop/abcdef", "# abcdef");
+    }
+
+    @Test
+    void onlyAServiceWithoutNotesIsSaidToNeedNoRules() {
+        var idle = new ServiceMapReply.Service("shop", "idle", List.of(), "open", "idle", "", List.of());
+        var old = new ServiceMapReply.Service("shop", "old", List.of(), "open", "idle", "", List.of("Unknown."));
+        var map = new ServiceMapReply(List.of(idle, old), List.of(), List.of(), Instant.EPOCH.toString(), 1);
+
+        assertThat(FlowText.suggestions(map, Instant.EPOCH))
+                .endsWith("# shop/idle: no rules to suggest", "", "# shop/old", "# Unknown.");
     }
 }

@@ -60,6 +60,10 @@ final class FlowCheck {
         Attempt roundTrip = needsRoundTrip(attempt) ? roundTrip() : attempt;
         PathCheck path = probing == null ? null : Futures.resultOf(probing);
         Reply<BackendAnswer> reply = Futures.resultOf(asking);
+        if (!reply.hasResponded() && path != null && (path.isAnswered() || roundTrip.isAnswered())) {
+            reply = new Reply<>(
+                    null, false, "node " + peer + " has not answered the query: it may run 0.3.0 or earlier");
+        }
 
         addPath(path, roundTrip, reply);
         addKeys(roundTrip, reply, before);

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -73,5 +75,13 @@ class ExplainerTest {
 
         assertThat(explain("api:80", Map.of()).remedy().orElseThrow())
                 .endsWith("create it again with \"--port 80/tcp\" added to its options");
+    }
+
+    @Test
+    void aNodeWhosePathHasAnsweredIsNotSuspectedOfBeingDown() throws InterruptedException {
+        Explanation explanation =
+                explain("db.1:80", Map.of("ask", CompletableFuture.failedFuture(new TimeoutException())));
+
+        assertThat(explanation.toString()).contains("0.3.0 or earlier").doesNotContain("down");
     }
 }

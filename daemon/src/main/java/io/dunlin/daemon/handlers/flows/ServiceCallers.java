@@ -60,8 +60,9 @@ final class ServiceCallers {
      * Returns the state of the service and the suggested command.
      *
      * @param isComplete whether the flows have no known gaps
+     * @param silent the nodes whose flows are missing
      */
-    ServiceMapReply.Service describe(boolean isComplete, Instant now) {
+    ServiceMapReply.Service describe(boolean isComplete, Set<String> silent, Instant now) {
         List<RecentFlow> calls = latest(flow -> isFromHost(flow) && needsRule(flow));
         List<RecentFlow> unadmitted = calls.stream()
                 .filter(flow -> !isAdmitted(flow) && !isTemporary(flow))
@@ -73,6 +74,10 @@ final class ServiceCallers {
                 .sorted()
                 .toList();
         var notes = new ArrayList<String>();
+        note(
+                notes,
+                "Calls are unknown, because these nodes of its backends have not reported: ",
+                hosts.stream().filter(silent::contains));
         String command = "";
         if (rules.size() + missing.size() > AccessPolicy.MAX_RULES) {
             notes.add("The calls seen need more than " + AccessPolicy.MAX_RULES + " rules: use labels or port ranges.");

@@ -62,7 +62,7 @@ final class ServiceMap {
                                         service,
                                         hosts(service, taskNodes),
                                         byTarget.getOrDefault(partyOf(service), List.of()))
-                                .describe(isComplete, now))
+                                .describe(isComplete, report.missingNodes().keySet(), now))
                         .toList(),
                 calls.values().stream().limit(MAX_CALLS).toList(),
                 warnings,

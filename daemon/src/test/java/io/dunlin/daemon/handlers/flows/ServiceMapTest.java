@@ -40,6 +40,7 @@ class ServiceMapTest {
     private final List<String> warnings = new ArrayList<>();
     private List<PublishedPort> published = List.of();
     private Map<String, Set<String>> taskNodes = Map.of();
+    private Map<String, String> missing = Map.of();
     private Instant now = START;
 
     private record Side(String endpoint, String node, List<String> services, IpAddress address, boolean isNameTrusted)
@@ -122,7 +123,7 @@ class ServiceMapTest {
                 Map.of(),
                 List.of(new ServicesReply.Network("ops", List.of(), List.of())),
                 rules.length == 0 ? null : new ServiceAccess(List.of(rules), "enforce", 0, 0));
-        return ServiceMap.of(new Report(flows, Map.of(), warnings, START), List.of(db), taskNodes, 1, now);
+        return ServiceMap.of(new Report(flows, missing, warnings, START), List.of(db), taskNodes, 1, now);
     }
 
     private ServiceMapReply.Service db(String... rules) {
@@ -254,6 +255,14 @@ class ServiceMapTest {
         published = PublishedPort.parse("5432:5432");
 
         assertThat(String.join("\n", db().notes())).contains("--allow-mode audit", "close the published ports");
+    }
+
+    @Test
+    void aNoteNamesTheNodesOfBackendsWhoseFlowsAreMissing() {
+        missing = Map.of("n", "no answer in time", "x", "no answer in time");
+
+        assertThat(db().notes())
+                .containsExactly("Calls are unknown, because these nodes of its backends have not reported: n.");
     }
 
     @Test
