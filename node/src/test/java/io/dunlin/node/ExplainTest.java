@@ -359,6 +359,17 @@ class ExplainTest {
     }
 
     @Test
+    void aNodeThatFallsSilentDuringTheQuery() throws Exception {
+        nodes.listen(nodes.db, 80);
+        ExplainNodes.answerWith(nodes.b, (_, _) -> {
+            nodes.blockEverything();
+            return Bytes.EMPTY;
+        });
+
+        assertThat(explain("db.1:80").verdict()).isEqualTo(Verdict.UNREACHABLE);
+    }
+
+    @Test
     void aSilentUdpPortIsReachableOnlyIfItsListenerIsSeen() throws Exception {
         OverlayDatagramSocket listener = nodes.own(nodes.db.datagramSocket(53));
         nodes.onB.attach(EndpointSpec.named("raw").inMemory());
