@@ -364,7 +364,8 @@ final class TcpScenario implements AutoCloseable {
             transcript.call(end.name + " read " + bytes, () -> Arrays.hashCode(end.in.readNBytes(bytes)));
         } else if (isReadable && !peer.isClosed && !peer.hasSentFin) {
             readFromSilentPeer(end);
-        } else if (peer.hasSentFin || !end.hasFailedToWrite) { // Linux reports a reset only once; see docs/sockets.md.
+        } else if (peer.hasSentFin || !end.hasFailedToWrite) {
+            // Linux reports a reset only once; see docs/reference/sockets.md.
             transcript.call(end.name + " read at the end", () -> {
                 if (!end.isClosed) {
                     end.socket().setSoTimeout(LONG_MILLIS);

@@ -83,7 +83,7 @@ final class LifecycleScenarios {
                 try {
                     trial.socket(trial.client, 0).connect(new InetSocketAddress(address, PORT), 1000);
                     return false;
-                } catch (SocketException e) { // Dunlin throws a subclass, as docs/sockets.md states.
+                } catch (SocketException e) { // Dunlin throws a subclass, as docs/reference/sockets.md states.
                     return e.getMessage();
                 }
             });

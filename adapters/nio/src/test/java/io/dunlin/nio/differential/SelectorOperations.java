@@ -90,8 +90,8 @@ final class SelectorOperations implements AutoCloseable {
     }
 
     /**
-     * Avoids the cases in which the JDK's selector reports more than the readiness of a channel; see docs/nio.md. Most
-     * come from a hang-up, after which the JDK replaces the ready set with the interest set.
+     * Avoids the cases in which the JDK's selector reports more than the readiness of a channel; see
+     * docs/reference/sockets.md. Most come from a hang-up, after which the JDK replaces the ready set with the interest set.
      */
     private void dropIgnoredInterests() {
         for (SelectionKey key : keys) {

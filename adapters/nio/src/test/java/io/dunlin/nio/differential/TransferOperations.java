@@ -175,7 +175,7 @@ record TransferOperations(Dice dice, Transcript transcript) {
         End peer = end.peer;
         SocketChannel channel = end.channel();
         if (end.hasFailedToWrite) {
-            return; // Linux reports a reset only once; see docs/sockets.md.
+            return; // Linux reports a reset only once; see docs/reference/sockets.md.
         }
         if (peer != null && end.isConnected()) {
             if (end.becomesReadable()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles every Java snippet in {@code README.md} and {@code docs/*.md} against the exported API.
+ * Compiles every Java snippet in {@code README.md} and under {@code docs}, except in ADRs, against the exported API.
  *
  * <p>A snippet with a file name after its language is a complete program, and is compiled as printed. Any other snippet
  * is a class or a list of statements. It needs no imports, and its statements may use the {@link #VARIABLES}.
@@ -100,10 +100,11 @@ class SnippetsTest {
     }
 
     private static List<Page> pages() throws IOException {
-        try (Stream<Path> files = Files.list(Page.PROJECT.resolve("docs"))) {
-            Stream<String> docs = files.map(file -> "docs/" + file.getFileName());
+        try (Stream<Path> files = Files.walk(Page.PROJECT.resolve("docs"))) {
+            Stream<String> docs = files.map(Page.PROJECT::relativize).map(Path::toString);
             return Stream.concat(Stream.of("README.md"), docs.filter(name -> name.endsWith(".md")))
-                    .filter(name -> !name.equals("docs/recipes.md")) // RecipesNamespaceTest has its libraries.
+                    .filter(name -> !name.startsWith("docs/adr/"))
+                    .filter(name -> !name.equals("docs/library/frameworks.md")) // RecipesNamespaceTest checks it.
                     .map(Page::read)
                     .toList();
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Builds and runs applications whose BOMs pin other library versions than Dunlin is built with. The versions here are
- * those in the table of docs/embedding.md.
+ * those in the table of docs/reference/compatibility.md.
  */
 @Tag("slow")
 class ConsumersTest {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the code of docs/recipes.md: the servers in one JVM, the clients in another, and neither with the agent. */
+/** Runs the code of docs/library/frameworks.md: the servers in one JVM, the clients in another, and neither with the agent. */
 class RecipesNamespaceTest {
     private static final String PROJECT = "consumers/recipes";
     private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
@@ -38,7 +38,7 @@ class RecipesNamespaceTest {
             }
         }
         List<String> recipes = Pattern.compile("(?ms)^```java$(.*?)^```$")
-                .matcher(Files.readString(Path.of("../../docs/recipes.md")))
+                .matcher(Files.readString(Path.of("../../docs/library/frameworks.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs a standalone Spark cluster as {@code docs/agent.md} describes it. Its workers start the executors as child JVMs. */
+/** Runs a standalone Spark cluster as {@code docs/reference/agent.md} describes it. Its workers start the executors as child JVMs. */
 @Tag("slow")
 class SparkNamespaceTest {
     private static final String MASTER = "spark://master:7077";
@@ -82,7 +82,7 @@ class SparkNamespaceTest {
 
     /** Returns a directory whose {@code bin/java} is the script in the manual. */
     private Path documentedJavaHome() throws IOException {
-        String manual = Files.readString(Path.of("../../docs/agent.md"));
+        String manual = Files.readString(Path.of("../../docs/reference/agent.md"));
         int start = manual.indexOf("#!/bin/bash");
         String script =
                 manual.substring(start, manual.indexOf("```", start)).replace("/usr/bin/java", Jdk.TESTED.tool("java"));
