@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the Compose example of docs/docker.md on three {@linkplain DockerHost hosts}, and checks the output that the
- * page shows.
+ * Runs the Compose example of docs/swarm/docker.md on three {@linkplain DockerHost hosts}, and checks the output that
+ * the page shows.
  */
 @Tag("slow")
 class ComposeNamespaceTest {
-    private static final Path PAGE = Path.of("..", "docs", "docker.md");
+    private static final Path PAGE = Path.of("..", "docs", "swarm", "docker.md");
     private static final Pattern FILE = Pattern.compile("```yaml\n# compose.yaml\n(.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND =
             Pattern.compile("^ {4}host([123])\\$ docker compose (.*)$", Pattern.MULTILINE);

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of {@code docs/tutorial-swarm.md} in a shell on the host that its prompt names, and compares the
+ * Runs every command of {@code docs/swarm/tutorial.md} in a shell on the host that its prompt names, and compares the
  * output with the page. Each host is a network namespace.
  */
 @Tag("slow")
 class SwarmTutorialNamespaceTest {
-    private static final Path PAGE = Path.of("..", "docs", "tutorial-swarm.md");
+    private static final Path PAGE = Path.of("..", "docs", "swarm", "tutorial.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```console\n(.*?)^```$");
 
     /** A prompt, a command whose lines may continue after a backslash, and the output up to the next prompt. */

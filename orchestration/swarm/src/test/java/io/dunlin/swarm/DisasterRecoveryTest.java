@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the procedures under "Disaster recovery" in docs/swarm.md, with nodes on loopback addresses. */
+/** Tests the procedures in docs/operations/recovery.md, with nodes on loopback addresses. */
 @Tag("slow")
 class DisasterRecoveryTest {
     private static final String NETWORK = "backend";
