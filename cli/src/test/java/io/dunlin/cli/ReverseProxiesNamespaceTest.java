@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the configurations and commands of {@code docs/reverse-proxies.md} verbatim. Each code block that is run has a
- * name after its language.
+ * Runs the configurations and commands of {@code docs/networks/published-ports.md} verbatim. Each code block that is
+ * run has a name after its language.
  * <pre>
  * h1 nginx web.1   h2 nginx web.2   h3 a proxy, edge.1   front HAProxy, no node   client 203.0.113.10
  *       └────────────────┴───── 192.168.39.0/24 ─┴─────────────────┴────────────────────┘
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ReverseProxiesNamespaceTest {
-    private static final Path PAGE = Path.of("..", "docs", "reverse-proxies.md");
+    private static final Path PAGE = Path.of("..", "docs", "networks", "published-ports.md");
     private static final Pattern COMMAND = Pattern.compile("host(\\d)\\$ overlay-node (.*)");
     private static final Set<String> BOTH = Set.of("web.1", "web.2");
     private static final String FRONT = "front";

@@ -17,11 +17,11 @@ gossip:                      # discovers nodes and endpoints; if omitted, only r
   profile: lan               # probe timing: lan, wan or local; the same on all hosts
   label: production          # cluster name; default: none
   compression: true
-relay:                       # forwarding for members that cannot reach each other; docs/nat.md
+relay:                       # forwarding for members that cannot reach each other; docs/networks/nat.md
   enabled: true
   maxPairs: 1024             # pairs of members at a time, 1 to 65536
   maxRate: 10Gbit            # total rate, in kbit, Mbit or Gbit per second
-links:                       # TCP links of nodes behind NAT; docs/nat.md
+links:                       # TCP links of nodes behind NAT; docs/networks/nat.md
   tlsListen: 443             # also accepts links over TLS, PORT or HOST[:PORT]; default: disabled
   proxy: none                # HTTP CONNECT proxy, http://HOST:PORT or none; default: HTTPS_PROXY
 keys:                        # key rotation for encrypted networks; requires gossip.keyFile
@@ -49,7 +49,7 @@ metrics: 127.0.0.1:9464      # listen address for Prometheus /metrics; default: 
 ui: 127.0.0.1:8642           # listen address of the web UI; default: disabled
 docker: true                 # runs the Docker network driver "dunlin"; default: false; docs/docker.md
 liveRestore: true            # swarm tasks keep running while the node restarts; default: false
-associations:                # static IPsec keys for encrypted networks; docs/encryption.md
+associations:                # static IPsec keys for encrypted networks; docs/networks/encryption.md
   - peer: 192.168.39.2
     port: 4500               # the peer's UDP port for ESP; default: the data-path port
     out:
