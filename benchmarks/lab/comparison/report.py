@@ -89,7 +89,7 @@ def full(run_record: Record) -> str:
 
 
 def summary(run_record: Record) -> str:
-    """Returns the table that the README shows."""
+    """Returns a table with one result and its ratios for each row."""
     lines = [f"| Measurement | {subject_name(run_record)} | Comparison |", "|---|---|---|"]
     for row in run_record["rows"]:
         ratios = "; ".join(f"{figure(statistics.median(each['ratios']))} × {each['title']}" for each in row["baselines"].values())
