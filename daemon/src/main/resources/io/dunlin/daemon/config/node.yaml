@@ -44,7 +44,7 @@ gateway:                     # external destinations that endpoints with a gatew
   allow: [0.0.0.0/0, "::/0"] # default: all destinations
   deny: [192.0.2.0/24]       # denied in addition to link-local and cloud metadata addresses
 control: /run/dunlin/host1.sock    # default: ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock
-engineApi: true              # Docker's Engine API: true, false or a socket path; docs/engine-api.md
+engineApi: true              # Docker's Engine API: true, false or a socket path; docs/reference/engine-api.md
 metrics: 127.0.0.1:9464      # listen address for Prometheus /metrics; default: disabled
 ui: 127.0.0.1:8642           # listen address of the web UI; default: disabled
 docker: true                 # runs the Docker network driver "dunlin"; default: false; docs/docker.md

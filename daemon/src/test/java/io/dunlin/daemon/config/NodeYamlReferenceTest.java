@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,9 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the configuration reference and the parser know the same keys. */
+/** Checks that the parser, the file that {@code run --help} prints and the reference page have the same keys. */
 class NodeYamlReferenceTest {
     private static final String UNKNOWN = "nobody-knows-this-key";
+    private static final Path PAGE = Path.of("..", "docs", "reference", "node-yaml.md");
 
     @TempDir
     Path directory;
@@ -60,6 +62,33 @@ class NodeYamlReferenceTest {
 
         assertThat(written).containsKeys("", "dataPath.", "associations.out.", "networks.endpoints.");
         assertThat(written).isEqualTo(known);
+    }
+
+    @Test
+    void thePageListsExactlyTheAcceptedKeys() throws IOException {
+        JsonNode document = new YAMLMapper().readTree(reference);
+        var known = new TreeMap<String, Set<String>>();
+        compare(document, document, "", new TreeMap<>(), known);
+        var accepted = new ArrayList<String>();
+        known.forEach((path, keys) -> keys.forEach(key -> accepted.add(path + key)));
+
+        assertThat(keysOfThePage()).as("the keys in %s", PAGE).containsExactlyInAnyOrderElementsOf(accepted);
+    }
+
+    /** Returns the keys in the first column of the page's tables. The heading above a table is the path of its keys. */
+    private static List<String> keysOfThePage() throws IOException {
+        var keys = new ArrayList<String>();
+        String path = "";
+        for (String line : Files.readAllLines(PAGE)) {
+            if (line.startsWith("##")) {
+                path = line.equals("## Top level") ? "" : line.replaceFirst("#+ ", "") + ".";
+            } else if (line.startsWith("| `")) {
+                for (String key : line.substring(2, line.indexOf(" | ")).split(", ", -1)) {
+                    keys.add(path + key.replace("`", ""));
+                }
+            }
+        }
+        return keys;
     }
 
     /** Collects the documented keys and the accepted keys of each mapping, by its path without list indexes. */
