@@ -47,7 +47,7 @@ control: /run/dunlin/host1.sock    # default: ${XDG_RUNTIME_DIR:-/run}/dunlin/NA
 engineApi: true              # Docker's Engine API: true, false or a socket path; docs/reference/engine-api.md
 metrics: 127.0.0.1:9464      # listen address for Prometheus /metrics; default: disabled
 ui: 127.0.0.1:8642           # listen address of the web UI; default: disabled
-docker: true                 # runs the Docker network driver "dunlin"; default: false; docs/docker.md
+docker: true                 # runs the Docker network driver "dunlin"; default: false; docs/swarm/docker.md
 liveRestore: true            # swarm tasks keep running while the node restarts; default: false
 associations:                # static IPsec keys for encrypted networks; docs/networks/encryption.md
   - peer: 192.168.39.2
