@@ -45,6 +45,11 @@ record Page(String name, String text) {
                 .toList();
     }
 
+    /** Returns the text without its fenced code blocks. */
+    String prose() {
+        return FENCE.matcher(text).replaceAll("");
+    }
+
     /** Returns the text without the code blocks of one language. */
     String without(String language) {
         return FENCE.matcher(text).replaceAll(fence -> fence.group(1).equals(language) ? "" : "$0");
