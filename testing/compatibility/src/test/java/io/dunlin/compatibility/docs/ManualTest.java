@@ -43,10 +43,12 @@ class ManualTest {
     void theIndexListsEveryPage() {
         Page index = Page.read("docs/README.md");
         List<String> listed = links(index).map(link -> target(index, link)).toList();
+        Stream<String> unlisted = pagesIn("docs")
+                .map(Page::name)
+                .filter(name -> !name.startsWith("docs/adr/")) // Decision records have their own index.
+                .filter(name -> !listed.contains(name) && !name.equals(index.name()));
 
-        assertThat(pagesIn("docs").map(Page::name).filter(name -> !listed.contains(name)))
-                .as("pages that docs/README.md lacks; decision records have their own index")
-                .allMatch(name -> name.equals(index.name()) || name.startsWith("docs/adr/"));
+        assertThat(unlisted).as("pages that docs/README.md lacks").isEmpty();
     }
 
     @Test
