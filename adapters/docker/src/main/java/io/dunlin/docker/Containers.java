@@ -80,7 +80,7 @@ final class Containers {
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
-        BlockingThreads.builder().name("docker-settle").start(() -> finishSetup(container, joined));
+        BlockingThreads.builder().name("docker-container-setup").start(() -> finishSetup(container, joined));
         return device;
     }
 
@@ -320,7 +320,7 @@ final class Containers {
         dns.started(joined.reservation(), pid, joined.services());
         LOG.info(log, "container " + joined.name() + " is reattached: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
-            BlockingThreads.builder().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
+            BlockingThreads.builder().name("docker-container-setup").start(() -> finishSetup(joined.name(), joined));
             return;
         }
         retryServices(joined);

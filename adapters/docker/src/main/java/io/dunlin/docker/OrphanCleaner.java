@@ -52,7 +52,7 @@ final class OrphanCleaner {
     }
 
     void start() {
-        BlockingThreads.builder().name("docker-tidying").start(RestartingLoop.of(this::run));
+        BlockingThreads.builder().name("docker-orphan-cleanup").start(RestartingLoop.of(this::run));
     }
 
     private void run() {

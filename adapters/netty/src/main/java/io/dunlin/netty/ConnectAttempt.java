@@ -70,7 +70,7 @@ final class ConnectAttempt {
                 onFailure.accept(address.cause());
             }
         });
-        BlockingThreads.builder().name("dunlin-name").start(() -> resolve(host, address));
+        BlockingThreads.builder().name("dunlin-netty-resolver").start(() -> resolve(host, address));
     }
 
     private void resolve(SocketHost host, Promise<InetAddress> address) {

@@ -43,7 +43,8 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                         network.spec().subnetOf(each).orElseThrow().prefix()))
                 .toList();
         this.names = new OverlayNames(network.spec().name(), network.services()::zone);
-        this.watcher = Thread.ofPlatform().daemon().name("dunlin-names").start(RestartingLoop.of(this::watch));
+        this.watcher =
+                Thread.ofPlatform().daemon().name("dunlin-endpoint-monitor").start(RestartingLoop.of(this::watch));
     }
 
     /**

@@ -106,7 +106,7 @@ public final class Launcher {
         Thread starter = newThread("dunlin-start", starting);
         jvm.runAfterShutdownHooks(() -> stop(starter, node));
         starter.start();
-        Future<Optional<NativeHeap>> heap = submit("dunlin-link", () -> link(options));
+        Future<Optional<NativeHeap>> heap = submit("dunlin-native-linker", () -> link(options));
 
         Overlay overlay = await(starting, patches, progress);
         JvmPatches prepared = patches.get();
@@ -134,7 +134,7 @@ public final class Launcher {
 
     private void trimAfterStart(NativeHeap heap) {
         heap.trim();
-        var _ = submit("dunlin-trim", () -> {
+        var _ = submit("dunlin-heap-trim", () -> {
             Thread.sleep(COMPILER_MEMORY_LIFETIME);
             heap.trim();
             return heap;

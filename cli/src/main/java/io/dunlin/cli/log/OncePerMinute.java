@@ -13,7 +13,7 @@ final class OncePerMinute extends Handler {
     private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(
             RepeatedEvents.WINDOW.toMillis(),
             TimeUnit.MILLISECONDS,
-            task -> Thread.ofVirtual().name("log").start(task));
+            task -> Thread.ofVirtual().name("log-repeat-counts").start(task));
 
     private final Handler next;
     private final Executor delayedExecutor;

@@ -63,7 +63,7 @@ public final class ForwardedPort implements Forwarding {
         this.dialer = dialer;
         this.budget = budget;
         this.errors = errors;
-        BlockingThreads.builder().name("forward").start(RestartingLoop.of(this::accept));
+        BlockingThreads.builder().name("forward-accept").start(RestartingLoop.of(this::accept));
     }
 
     @Override
@@ -99,7 +99,7 @@ public final class ForwardedPort implements Forwarding {
             errors.accept("the node's TCP memory is exhausted: rejected a new connection");
         } else {
             try {
-                BlockingThreads.builder().name("forwarded").start(() -> serve(client));
+                BlockingThreads.builder().name("forward-requests").start(() -> serve(client));
             } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
                 budget.release(CONNECTION_MEMORY);
                 permits.release();
@@ -134,7 +134,7 @@ public final class ForwardedPort implements Forwarding {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
             Thread responses = BlockingThreads.builder()
-                    .name("forwarded-back")
+                    .name("forward-responses")
                     .start(() -> relay(client, workload, () -> {
                         copy(workload.getInputStream(), sinkOf(client));
                         client.shutdownOutput();

@@ -60,7 +60,7 @@ public final class ForwardedUdpPort implements Forwarding {
             channel.close();
             throw e;
         }
-        BlockingThreads.builder().name("forward-udp").start(RestartingLoop.of(this::run));
+        BlockingThreads.builder().name("forward-udp-requests").start(RestartingLoop.of(this::run));
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class ForwardedUdpPort implements Forwarding {
         }
         clients.put(client, socket);
         try {
-            BlockingThreads.builder().name("forwarded-udp").start(() -> relayReplies(client, socket));
+            BlockingThreads.builder().name("forward-udp-responses").start(() -> relayReplies(client, socket));
         } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
             clients.remove(client);
             budget.release(CLIENT_MEMORY);

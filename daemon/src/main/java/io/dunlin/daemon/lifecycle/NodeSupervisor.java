@@ -64,7 +64,7 @@ public final class NodeSupervisor implements AutoCloseable {
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread addressMonitor =
-            BlockingThreads.builder().name("address-follower").unstarted(RestartingLoop.of(this::monitorAddress));
+            BlockingThreads.builder().name("address-monitor").unstarted(RestartingLoop.of(this::monitorAddress));
 
     /**
      * Starts the node.

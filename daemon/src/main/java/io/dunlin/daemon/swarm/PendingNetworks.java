@@ -49,7 +49,7 @@ final class PendingNetworks implements AutoCloseable {
                 LOG.warn(log, line);
             }
         };
-        this.thread = BlockingThreads.builder().name("late-networks").start(RestartingLoop.of(() -> {
+        this.thread = BlockingThreads.builder().name("pending-networks").start(RestartingLoop.of(() -> {
             try {
                 while (!pending.isEmpty()) {
                     Thread.sleep(POLL_INTERVAL);

@@ -49,7 +49,10 @@ final class ServiceBackend {
                 .flatMap(status -> status.backends().stream())
                 .anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
         if (isServed) {
-            Thread.ofPlatform().daemon().name("dunlin-backend").start(RestartingLoop.of(this::registerWhenListening));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("dunlin-backend-registration")
+                    .start(RestartingLoop.of(this::registerWhenListening));
         } else {
             register();
         }

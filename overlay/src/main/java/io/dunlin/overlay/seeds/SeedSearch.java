@@ -96,7 +96,7 @@ public final class SeedSearch {
     private Optional<Found> attempt() throws IOException, InterruptedException {
         var replies = new LinkedBlockingQueue<Reply>();
         for (HostPort seed : config.seeds()) {
-            Thread.ofPlatform().daemon().name("dunlin-seed").start(() -> replies.add(probeIfNeeded(ask(seed))));
+            Thread.ofPlatform().daemon().name("dunlin-seed-query").start(() -> replies.add(probeIfNeeded(ask(seed))));
         }
         var failures = new ArrayList<Reply>();
         while (failures.size() < config.seeds().size()) {

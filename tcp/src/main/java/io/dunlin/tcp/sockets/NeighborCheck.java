@@ -36,7 +36,7 @@ final class NeighborCheck {
     private void onWaitEnded(boolean hasTimedOut) {
         if (hasTimedOut) {
             BlockingThreads.builder()
-                    .name("dunlin-connect")
+                    .name("dunlin-neighbor-check")
                     .inheritInheritableThreadLocals(false)
                     .start(this::run);
         }

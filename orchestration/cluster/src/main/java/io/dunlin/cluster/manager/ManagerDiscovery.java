@@ -47,7 +47,7 @@ final class ManagerDiscovery implements Closeable {
         this.rpc = rpc;
         this.store = store;
         this.host = host;
-        this.thread = ClusterThreads.builder().name("dunlin-meetings").start(RestartingLoop.of(this::run));
+        this.thread = ClusterThreads.builder().name("dunlin-manager-discovery").start(RestartingLoop.of(this::run));
     }
 
     /**

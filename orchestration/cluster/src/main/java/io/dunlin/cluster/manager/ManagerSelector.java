@@ -173,7 +173,7 @@ final class ManagerSelector {
             }
             var started = new Ping(address, new CompletableFuture<>(), host.deadline(PING_INTERVAL));
             ClusterThreads.builder()
-                    .name("dunlin-ping")
+                    .name("dunlin-manager-ping")
                     .start(() -> started.failure().complete(sendPing(address)));
             return started;
         });

@@ -80,7 +80,8 @@ public final class Membership implements ClusterMember, Closeable {
                 manager);
         this.timer = new RoundTimer(setup.host());
         listeners.add(_ -> timer.wake());
-        this.reconciler = ClusterThreads.builder().name("dunlin-membership").unstarted(RestartingLoop.of(this::run));
+        this.reconciler =
+                ClusterThreads.builder().name("dunlin-role-reconciler").unstarted(RestartingLoop.of(this::run));
     }
 
     /**
@@ -373,7 +374,7 @@ public final class Membership implements ClusterMember, Closeable {
         if (hasDeparted.getAndSet(true)) {
             return;
         }
-        Thread request = ClusterThreads.builder().name("dunlin-departure").start(() -> {
+        Thread request = ClusterThreads.builder().name("dunlin-leave-request").start(() -> {
             try {
                 var _ = worker.change(new Command.RemoveTemporaryNode(node()));
             } catch (IOException e) {

@@ -63,7 +63,7 @@ public final class Worker implements Closeable {
     private volatile Optional<Assignments> assignments;
     private volatile String renewalError = "";
     private final QueryResponder queries =
-            new QueryResponder(ClusterThreads.builder().name("dunlin-query")::start, this::sendReply);
+            new QueryResponder(ClusterThreads.builder().name("dunlin-manager-query")::start, this::sendReply);
     // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
     private Optional<Assignments> delivered = Optional.empty();
     private long version = VersionedUpdate.NO_VERSION;
@@ -104,7 +104,8 @@ public final class Worker implements Closeable {
                 connector,
                 setup.host(),
                 setup.commitTimeout());
-        this.poller = ClusterThreads.builder().name("dunlin-follower").unstarted(RestartingLoop.of(this::pollLoop));
+        this.poller =
+                ClusterThreads.builder().name("dunlin-assignment-poller").unstarted(RestartingLoop.of(this::pollLoop));
     }
 
     /** Starts the worker of a node that has just joined. */

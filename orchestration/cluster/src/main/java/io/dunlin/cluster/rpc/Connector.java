@@ -113,7 +113,7 @@ public final class Connector {
     /** Runs an attempt on its own thread. The returned future completes only if the attempt fails. */
     private static CompletableFuture<IOException> start(Attempt attempt, CompletableFuture<Link> winner) {
         var failure = new CompletableFuture<IOException>();
-        ClusterThreads.builder().name("dunlin-connect").start(() -> {
+        ClusterThreads.builder().name("dunlin-rpc-connect").start(() -> {
             try {
                 Link link = attempt.connect();
                 if (!winner.complete(link)) {

@@ -126,7 +126,7 @@ public final class RpcServer implements Closeable {
     private static RpcServer serve(
             ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
         var rpcServer = new RpcServer(server, tls, handlers, tunnels);
-        ClusterThreads.builder().name("dunlin-gate").start(() -> {
+        ClusterThreads.builder().name("dunlin-rpc-accept").start(() -> {
             try {
                 RestartingLoop.of(rpcServer::run).run();
             } finally {
@@ -163,7 +163,7 @@ public final class RpcServer implements Closeable {
                     return;
                 }
                 unauthenticated.add(plain, plain.getInetAddress()).ifPresent(this::close);
-                ClusterThreads.builder().name("dunlin-link").start(() -> dispatch(plain));
+                ClusterThreads.builder().name("dunlin-rpc-connection").start(() -> dispatch(plain));
             } catch (IOException e) {
                 if (server.isClosed()) {
                     return;
@@ -260,7 +260,7 @@ public final class RpcServer implements Closeable {
         /** Serves all further calls on a new thread, and throws the exception that ends the connection. */
         void serveOnPlatformThread() throws IOException {
             var failure = new CompletableFuture<IOException>();
-            Thread.ofPlatform().daemon().name("dunlin-raft-link").start(() -> {
+            Thread.ofPlatform().daemon().name("dunlin-raft-receiver").start(() -> {
                 try {
                     while (true) {
                         var _ = serveNext();

@@ -168,7 +168,7 @@ class DamagedManagerTest {
         Membership.Setup plain = hosts.setup("second", 2);
         Host real = plain.host();
         InstantSource clock = () -> {
-            if (isBroken.get() && Thread.currentThread().getName().equals("dunlin-membership")) {
+            if (isBroken.get() && Thread.currentThread().getName().equals("dunlin-role-reconciler")) {
                 throw new IllegalStateException("no time");
             }
             return real.clock().instant();

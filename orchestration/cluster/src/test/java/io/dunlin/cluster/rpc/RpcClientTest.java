@@ -123,7 +123,7 @@ class RpcClientTest {
             Thread thread = Thread.currentThread();
             return new ByteWriter()
                     .string(
-                            thread.getName().equals("dunlin-link")
+                            thread.getName().equals("dunlin-rpc-connection")
                                     ? "ordinary"
                                     : thread.isVirtual() ? "virtual" : "platform")
                     .toBytes();

@@ -307,7 +307,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             var _ = before.filter(state -> state.pid() > 0)
                     .flatMap(state -> ProcessHandle.of(state.pid()))
                     .map(process -> process.onExit().thenRun(() -> stopped.complete(true)));
-            BlockingThreads.builder().name("dunlin-stop-container").start(() -> {
+            BlockingThreads.builder().name("dunlin-container-stop").start(() -> {
                 try {
                     host.api().stop(container, spec.stopGrace());
                     stopped.complete(true);

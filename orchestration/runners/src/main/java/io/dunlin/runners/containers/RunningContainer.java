@@ -51,7 +51,7 @@ final class RunningContainer implements RunningTask {
         this.probe = new HealthProbe(host.api(), container);
         var _ = ended.whenComplete((_, _) -> host.apiMounts().forget(container));
         if (state.isRunning()) {
-            BlockingThreads.builder().name("dunlin-container").start(RestartingLoop.of(this::await));
+            BlockingThreads.builder().name("dunlin-container-wait").start(RestartingLoop.of(this::await));
         } else {
             ended.complete(state.exitCode());
         }

@@ -62,7 +62,7 @@ final class ProgramTask implements RunningTask {
         this.cleanup = cleanup;
         if (files.logger().isEmpty()) {
             BlockingThreads.builder()
-                    .name("dunlin-output")
+                    .name("dunlin-output-trim")
                     .start(RestartingLoop.of(() -> trimPeriodically(new OutputFile(files.output()))));
         }
     }

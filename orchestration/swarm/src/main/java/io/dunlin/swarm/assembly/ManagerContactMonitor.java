@@ -28,7 +28,7 @@ final class ManagerContactMonitor implements AutoCloseable {
     private final Thread thread;
 
     ManagerContactMonitor(Membership membership, Host host, Consumer<String> log) {
-        this.thread = BlockingThreads.builder().name("swarm-trouble").start(RestartingLoop.of(() -> {
+        this.thread = BlockingThreads.builder().name("dunlin-contact-monitor").start(RestartingLoop.of(() -> {
             try {
                 int failedPolls = 0;
                 boolean isOwnManager = false;

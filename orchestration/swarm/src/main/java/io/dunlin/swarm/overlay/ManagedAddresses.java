@@ -77,7 +77,7 @@ final class ManagedAddresses implements AddressAuthority {
         this.collector = new AddressCollector(requests);
         membership.addListener(listener);
         this.cleaner = BlockingThreads.builder()
-                .name("dunlin-tidier-" + membership.node())
+                .name("dunlin-address-cleanup-" + membership.node())
                 .start(RestartingLoop.of(() -> {
                     try {
                         while (true) {

@@ -148,7 +148,7 @@ public final class SwarmManagers implements Managers {
         keyRounds = rounds;
         var rotations = new RequestedRotations(membership, host.clock(), rotate);
         keyRotator = BlockingThreads.builder()
-                .name("dunlin-turner-" + membership.node())
+                .name("dunlin-key-rotation-" + membership.node())
                 .start(RestartingLoop.of(() -> {
                     try {
                         while (true) {

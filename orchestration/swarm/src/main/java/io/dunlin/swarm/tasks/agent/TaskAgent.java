@@ -121,7 +121,7 @@ public final class TaskAgent implements AutoCloseable {
         this.cleaner = new TaskCleaner(runners, failures, environment.log());
         this.wakeup = new Wakeup(environment.host());
         this.tasks = new LocalTasks(member, runners, cleaner, reports, environment, wakeup::wake);
-        this.thread = environment.newThread("dunlin-task-keeper", RestartingLoop.of(this::run));
+        this.thread = environment.newThread("dunlin-task-reconciler", RestartingLoop.of(this::run));
         member.setQueryHandler(new TaskLogs(runners::everReady));
         member.addListener(listener);
         thread.start();

@@ -159,7 +159,7 @@ public final class Orchestrator implements AutoCloseable {
         this.reaper = new TemporaryNodeReaper(host, gossipMembers, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
-        this.thread = BlockingThreads.builder().name("dunlin-task-leader").unstarted(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder().name("dunlin-orchestrator").unstarted(RestartingLoop.of(this::run));
     }
 
     private static Set<String> liveNames(OverlayNode node) {
