@@ -2,7 +2,6 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.links.Links;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.routing.Router;
@@ -25,15 +24,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +55,7 @@ public final class Gossip implements AutoCloseable {
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
     private final GossipConfig config;
-    private final GossipThreads threads;
-    private final boolean ownsThreads;
-    private final EventLoop loop;
+    private final ProtocolThread thread;
     private final TransportCounters counters = new TransportCounters();
     private final PendingSends pendingSends = new PendingSends();
     private final UserMessages messages;
@@ -73,8 +63,6 @@ public final class Gossip implements AutoCloseable {
     private final @Nullable TurningKeys keys;
     private final @Nullable Router router;
     private final Protocol protocol;
-    private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean hasCalledSeeds;
     private volatile List<String> seedErrors = List.of();
 
@@ -164,24 +152,22 @@ public final class Gossip implements AutoCloseable {
                             + "): set a specific listen address, or an advertise address that other members can reach");
         }
         InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
-        GossipThreads used = threads == null ? GossipThreads.of(config.name()) : threads;
+        var thread = new ProtocolThread(config.name(), threads);
         Gossip gossip;
         try {
-            gossip = new Gossip(config, listen, advertise, listener, used, threads == null, network, routing);
+            gossip = new Gossip(config, listen, advertise, listener, thread, network, routing);
         } catch (RuntimeException | Error e) {
-            if (threads == null) {
-                used.close();
-            }
+            thread.release();
             throw e;
         }
         try {
-            gossip.onLoop(gossip.protocol::start);
+            thread.call(gossip.protocol::start);
         } catch (IOException | RuntimeException e) {
             gossip.close();
             throw e;
         }
         if (!config.seeds().isEmpty()) {
-            gossip.loop.execute(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
+            thread.loop().execute(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
         }
         return gossip;
     }
@@ -191,18 +177,15 @@ public final class Gossip implements AutoCloseable {
             InetSocketAddress listen,
             @Nullable InetSocketAddress advertise,
             GossipListener listener,
-            GossipThreads threads,
-            boolean ownsThreads,
+            ProtocolThread thread,
             @Nullable MemoryNetwork network,
             @Nullable RoutingOptions routing) {
         this.config = config;
-        this.ownsThreads = ownsThreads;
-        this.threads = threads;
-        this.loop = threads.next();
-        var clock = new LoopClock(loop, System::currentTimeMillis);
+        this.thread = thread;
+        var clock = new LoopClock(thread.loop(), System::currentTimeMillis);
         long maxHeap = Runtime.getRuntime().maxMemory();
         Transport transport = network == null
-                ? new SocketTransport(loop, listen, config.profile().streamTimeout(), counters, maxHeap)
+                ? new SocketTransport(thread.loop(), listen, config.profile().streamTimeout(), counters, maxHeap)
                 : network.transport(clock, listen);
         var dispatcher = new ListenerDispatcher(config.name(), listener, clock);
         this.messages = new UserMessages(dispatcher::message);
@@ -254,7 +237,7 @@ public final class Gossip implements AutoCloseable {
 
     private void logFailedSeeds(Protocol.JoinResult result) {
         hasCalledSeeds = true;
-        if (result.answered() == 0 && !closed.get()) {
+        if (result.answered() == 0 && !thread.isClosed()) {
             seedErrors = List.copyOf(result.errors());
             LOG.warn("gossip {}: no seed has responded yet: {}", config.name(), result.errors());
         }
@@ -337,7 +320,7 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException(
                     "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
-        return submit(answer -> protocol.join(
+        return thread.submit(answer -> protocol.join(
                 addresses(members), result -> answer.accept(new Joined(result.answered(), result.errors()))));
     }
 
@@ -346,14 +329,14 @@ public final class Gossip implements AutoCloseable {
      * when the announcement has reached its retransmit limit, or after {@code timeout}. Call {@link #close} afterwards.
      */
     public CompletableFuture<Void> leave(Duration timeout) {
-        return this.<Boolean>submit(answer -> protocol.leave(timeout, () -> answer.accept(true)))
+        return thread.<Boolean>submit(answer -> protocol.leave(timeout, () -> answer.accept(true)))
                 .thenApply(left -> null);
     }
 
     /** Replaces this member's metadata and announces the change to the cluster. */
     public void updateMeta(Bytes meta) {
         config.checkMeta(meta);
-        run(() -> protocol.updateMeta(meta));
+        thread.run(() -> protocol.updateMeta(meta));
     }
 
     /**
@@ -373,9 +356,9 @@ public final class Gossip implements AutoCloseable {
         if (keys == null) {
             throw new IllegalStateException("gossip \"" + config.name() + "\" is not encrypted: configure a key ring");
         }
-        requireOpen();
+        thread.requireOpen();
         keys.turn(newestFirst); // install the keys before announcing them
-        run(protocol::announceKeys);
+        thread.run(protocol::announceKeys);
     }
 
     /**
@@ -397,7 +380,7 @@ public final class Gossip implements AutoCloseable {
         if (!messages.reserveBroadcast()) {
             return false;
         }
-        run(() -> messages.broadcast(data));
+        thread.run(() -> messages.broadcast(data));
         return true;
     }
 
@@ -409,11 +392,11 @@ public final class Gossip implements AutoCloseable {
      */
     public void send(String name, Bytes data) {
         checkFits(data);
-        requireOpen();
+        thread.requireOpen();
         if (!pendingSends.reserve(data)) {
             return;
         }
-        run(() -> {
+        thread.run(() -> {
             pendingSends.release(data);
             Member member = protocol.membership().member(name);
             if (member != null) {
@@ -439,7 +422,7 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException("user message of " + data.length()
                     + " bytes is too long: the maximum is " + StreamCodec.MAX_USER_MESSAGE);
         }
-        return submit(answer -> {
+        return thread.submit(answer -> {
             Member member = protocol.membership().member(name);
             if (member == null) {
                 answer.accept(Delivery.NO_SUCH_MEMBER);
@@ -453,68 +436,6 @@ public final class Gossip implements AutoCloseable {
         });
     }
 
-    private void run(Runnable task) {
-        requireOpen();
-        try {
-            loop.execute(() -> {
-                if (!closed.get()) {
-                    task.run();
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            throw closed();
-        }
-    }
-
-    /**
-     * Runs a request on the event loop. The future is completed on another thread, because its dependent actions may be
-     * slow.
-     */
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    private <T> CompletableFuture<T> submit(Consumer<Consumer<T>> request) {
-        var future = new CompletableFuture<T>();
-        pendingFutures.add(future);
-        run(() -> request.accept(answer -> {
-            pendingFutures.remove(future);
-            future.completeAsync(() -> answer);
-        }));
-        return future;
-    }
-
-    /** Runs a task on the event loop and waits for its result. If called on the event loop, runs the task directly. */
-    private <T> T onLoop(Callable<T> task) throws IOException {
-        try {
-            return loop.inEventLoop() ? task.call() : loop.submit(task).get();
-        } catch (ExecutionException e) {
-            throw rethrow(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while gossip " + config.name() + " was starting", e);
-        } catch (Exception e) {
-            throw rethrow(e);
-        }
-    }
-
-    private static IOException rethrow(@Nullable Throwable failure) {
-        if (failure instanceof RuntimeException unchecked) {
-            throw unchecked;
-        }
-        if (failure instanceof Error error) {
-            throw error;
-        }
-        return failure instanceof IOException io ? io : new IOException(failure);
-    }
-
-    private void requireOpen() {
-        if (closed.get()) {
-            throw closed();
-        }
-    }
-
-    private IllegalStateException closed() {
-        return new IllegalStateException("gossip \"" + config.name() + "\" is closed");
-    }
-
     /**
      * Stops this member immediately without notifying the cluster. Other members will report it as failed unless it has
      * {@link #leave left}. Idempotent. Waits until the sockets are closed and the member's own thread has terminated,
@@ -522,36 +443,11 @@ public final class Gossip implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
-        }
-        Runnable end = () -> {
+        thread.close(() -> {
             protocol.stop();
             if (keys != null) {
                 keys.close();
             }
-            for (CompletableFuture<?> future : pendingFutures) {
-                future.completeExceptionally(closed());
-            }
-        };
-        if (loop.inEventLoop()) {
-            end.run();
-            if (ownsThreads) {
-                threads.shutdown();
-            }
-        } else {
-            var ended = new CompletableFuture<Boolean>();
-            loop.execute(() -> {
-                try {
-                    end.run();
-                } finally {
-                    ended.complete(true);
-                }
-            });
-            ended.join();
-            if (ownsThreads) {
-                threads.close();
-            }
-        }
+        });
     }
 }
