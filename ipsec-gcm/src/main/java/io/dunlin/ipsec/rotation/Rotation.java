@@ -9,7 +9,6 @@ import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>When no live peer encrypts with the old key and the grace period has passed, the old key is retired and wiped.
  * </ol>
  *
- * <p>Each node performs these steps independently, based on each peer's latest status; the leader only generates the
- * key. Any node, including the leader, may therefore fail at any time. A rotation does not wait for dead nodes. A node
- * that recovers fetches the newest key, and cannot send until it receives offers. No single peer can stop a rotation:
- * {@code RotationSchedule} limits each wait, {@code KeyFetcher} limits the keys that enter the ring, and in a swarm,
- * {@code Channels} keeps a peer from speaking for another.
+ * <p>Each node performs these steps independently, based on each peer's latest status ({@code StatusExchange}); the
+ * leader only generates the key ({@code KeyGenerator}). Any node, including the leader, may therefore fail at any time.
+ * A rotation does not wait for dead nodes. A node that recovers fetches the newest key, and cannot send until it
+ * receives offers. No single peer can stop a rotation: {@code RotationSchedule} limits each wait, {@code KeyFetcher}
+ * limits the keys that enter the ring, and in a swarm, {@code Channels} keeps a peer from speaking for another.
  *
  * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and derive
  * their associations from its secret. The secret is wiped together with the cluster key.
@@ -47,14 +46,7 @@ public final class Rotation implements AutoCloseable {
     // rotation; the hard limit stops sending.
     private static final int HARD_LIMIT = 2;
 
-    /**
-     * The maximum number of messages per tick, not counting replies. It keeps socket buffers from overflowing when all
-     * nodes of a large cluster announce a change at once.
-     */
-    private static final int MAX_MESSAGES_PER_TICK = 256;
-
     private final RotationConfig config;
-    private final LeaderRule rule;
     private final RandomGenerator random;
     private final Outlet outlet;
     private final String name;
@@ -69,10 +61,11 @@ public final class Rotation implements AutoCloseable {
     private final Channels channels;
     private final KeyFetcher fetcher;
     private final RotationSchedule schedule;
+    private final KeyGenerator generator;
+    private final StatusExchange statuses;
     private List<Member> members = List.of();
     private KeyRing ring;
     private Associations associations;
-    private final Set<Peer> pendingPeers = new LinkedHashSet<>();
     private AssociationTable table = AssociationTable.EMPTY;
     private Map<String, KeyProtection> protection = Map.of();
     private boolean isTableStale;
@@ -86,16 +79,9 @@ public final class Rotation implements AutoCloseable {
     /** Whether all peers were found steady, and none has been touched since. */
     private boolean arePeersSteady;
 
-    private boolean isSetBack;
-    private long lastPollNanos;
-
-    /** Whether the member list is believed to be complete. */
-    private boolean areAllKnown;
-
     private boolean isStarted;
     private long tickedNanos;
     private long tickedWallMillis;
-    private long leaderEligibleNanos;
     private boolean isRotationRequested;
     private boolean wantsRotation;
     private long malformed;
@@ -150,7 +136,6 @@ public final class Rotation implements AutoCloseable {
         this.name = name;
         this.ring = ring;
         this.config = config;
-        this.rule = rule;
         this.random = random;
         this.outlet = outlet;
         this.authenticator = authenticator;
@@ -159,10 +144,16 @@ public final class Rotation implements AutoCloseable {
         this.channels = new Channels(name, authenticator, kem, outlet);
         this.fetcher = new KeyFetcher(peers, channels, config, random);
         this.schedule = new RotationSchedule(peers, config, random);
+        this.generator = new KeyGenerator(() -> rule.leader(members).equals(name), peers, schedule, config, random);
+        this.statuses = new StatusExchange(name, peers, channels, config, this::boot, this::refresh);
         this.exchanges =
                 kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
         this.associations = new Associations(
                 new Incarnation(name, marked(boot)), HARD_LIMIT * config.packetLimit(), random.nextInt());
+    }
+
+    private BootId boot() {
+        return associations.self().boot();
     }
 
     private BootId marked(BootId boot) {
@@ -199,7 +190,7 @@ public final class Rotation implements AutoCloseable {
      * older key.
      */
     public void knowsAllMembers() {
-        areAllKnown = true;
+        generator.knowsAllMembers();
     }
 
     /**
@@ -209,7 +200,7 @@ public final class Rotation implements AutoCloseable {
     public void forget(String peer) {
         peers.remove(peer);
         fetcher.forget(peer);
-        pendingPeers.removeIf(each -> each.name().equals(peer));
+        statuses.pendingPeers().removeIf(each -> each.name().equals(peer));
         isTableStale = true;
         publish();
     }
@@ -230,13 +221,12 @@ public final class Rotation implements AutoCloseable {
     public void beginAnew(BootId boot, long nowNanos) {
         associations = associations.nextIncarnation(marked(boot), nowNanos);
         pairKeys.retireAll();
-        leaderEligibleNanos = nowNanos + config.grace().toNanos();
-        peers.forEach(Peer::resetNegotiation);
+        generator.holdOff(nowNanos);
+        statuses.reset();
         isTableStale = true;
-        isSetBack = false;
         refreshAll();
         publish();
-        sendDueStatuses(nowNanos);
+        statuses.sendDue(nowNanos);
     }
 
     /**
@@ -257,17 +247,17 @@ public final class Rotation implements AutoCloseable {
             }
             if (exchanges != null && Fragments.isFragment(received.content())) {
                 if (peer.inbox().add(received.content())) {
-                    pendingPeers.add(peer);
+                    statuses.pendingPeers().add(peer);
                 }
                 return;
             }
             switch (RotationCodec.decode(received.content())) {
-                case Status status -> applyStatus(peer, status, received);
+                case Status status -> statuses.receive(peer, status, received, ring);
                 case Fetch() -> sendNewestKey(peer);
                 case Grant(RingKey key, long due) -> {
                     if (fetcher.accept(peer, key.id(), nowNanos)) {
                         install(key, due, nowNanos);
-                        pendingPeers.add(peer); // the key exchanges start when this batch is settled
+                        statuses.pendingPeers().add(peer); // the key exchanges start when this batch is settled
                     } else {
                         key.close();
                     }
@@ -280,12 +270,13 @@ public final class Rotation implements AutoCloseable {
 
     /** Processes the state changes from key rotation messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
+        Set<Peer> pendingPeers = statuses.pendingPeers();
         if (pendingPeers.isEmpty()) {
             return;
         }
         for (Peer peer : pendingPeers) {
             if (peer.isUrgent() && channels.needsIntroduction(peer)) {
-                sendStatus(peer, refresh(peer), nowNanos);
+                statuses.send(peer, nowNanos);
             }
         }
         if (pendingPeers.stream().anyMatch(peer -> ring.isBehind(peer.newest()))) {
@@ -296,7 +287,7 @@ public final class Rotation implements AutoCloseable {
         publish();
         for (Peer peer : pendingPeers) {
             if (peer.isUrgent()) {
-                sendStatus(peer, refresh(peer), nowNanos);
+                statuses.send(peer, nowNanos);
             }
         }
         pendingPeers.clear();
@@ -317,8 +308,8 @@ public final class Rotation implements AutoCloseable {
         if (schedule.isIdle(ring)) {
             fetcher.onIdle();
         }
-        if (shouldRotate(nowNanos, wallMillis)) {
-            generateKey(wallMillis, nowNanos);
+        if (generator.shouldGenerate(ring, wantsRotation, nowNanos, wallMillis)) {
+            install(generator.generate(ring), generator.nextDueMillis(ring, wallMillis), nowNanos);
         }
         fetcher.fetch(ring, nowNanos, wallMillis);
         detectNewIdentities();
@@ -333,13 +324,13 @@ public final class Rotation implements AutoCloseable {
         boolean desired = isRotationRequested || needsNewKey();
         areAdvertisementsStale |= desired != wantsRotation;
         wantsRotation = desired;
-        pollRandomPeer(nowNanos);
+        statuses.pollRandomPeer(random, nowNanos);
         // recomputing the advertised state for a thousand peers on every tick would dominate the node's CPU time
         if (areAdvertisementsStale) {
             refreshAll();
         }
         publish();
-        sendDueStatuses(nowNanos);
+        statuses.sendDue(nowNanos);
     }
 
     // ------------------------------------------------------------------ queries
@@ -349,7 +340,7 @@ public final class Rotation implements AutoCloseable {
      * every few seconds, and it or {@link #detectPause} well within the {@linkplain RotationConfig#pause pause threshold}.
      */
     public boolean isSteady() {
-        if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack || areAdvertisementsStale) {
+        if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack() || areAdvertisementsStale) {
             return false;
         }
         arePeersSteady = arePeersSteady || peers.areSteady(ring.newest());
@@ -395,7 +386,7 @@ public final class Rotation implements AutoCloseable {
      * {@link #beginAnew} immediately.
      */
     public boolean isSetBack() {
-        return isSetBack;
+        return statuses.isSetBack();
     }
 
     /** Returns the number of malformed messages received. */
@@ -419,32 +410,6 @@ public final class Rotation implements AutoCloseable {
 
     // ------------------------------------------------------------------ rotation steps
 
-    private boolean isLeader() {
-        return rule.leader(members).equals(name);
-    }
-
-    /**
-     * Returns whether to generate a new key. That is the leader's task, once it is sure that it has not missed a newer
-     * key. If no key arrives for a long time, any node does it.
-     */
-    private boolean shouldRotate(long nowNanos, long wallMillis) {
-        boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllReported();
-        boolean isWanted = (nowNanos - leaderEligibleNanos >= 0 || isFirst)
-                && schedule.isIdle(ring)
-                && (ring.isEmpty() || wantsRotation || wallMillis >= ring.dueMillis() || peers.wantRotation(ring));
-        return schedule.isLeaderOverdue(isWanted, nowNanos) || isWanted && isLeader() && peers.areInSyncWith(ring);
-    }
-
-    private void generateKey(long wallMillis, long nowNanos) {
-        KeyId newest = ring.newest();
-        long interval = config.interval().toMillis();
-        boolean isOnTime = newest != null && ring.dueMillis() <= wallMillis && wallMillis - ring.dueMillis() < interval;
-        // Keep to the schedule if this rotation is on time, but do not catch up on missed rotations.
-        long due = (isOnTime ? ring.dueMillis() : wallMillis) + interval;
-        var id = new KeyId(newest == null ? 1 : newest.epoch() + 1, random.nextLong());
-        install(RingKey.random(id, config.keyLength(), random), due, nowNanos);
-    }
-
     private void install(RingKey key, long due, long nowNanos) {
         boolean isNewer = ring.isBehind(key.id());
         KeyId dispensable = isNewer && ring.isFull() ? schedule.dispensable(ring) : null;
@@ -460,14 +425,14 @@ public final class Rotation implements AutoCloseable {
         wantsRotation = false;
         refreshAll();
         publish();
-        sendDueStatuses(nowNanos);
+        statuses.sendDue(nowNanos);
     }
 
     /** Advances the key exchanges, and returns the peers with a new pair key. */
     private List<Peer> exchangeKeys(boolean isTick, long nowNanos) {
         List<Peer> completed = exchanges == null
                 ? List.of()
-                : exchanges.advance(associations.self().boot(), ring, isTick, pendingPeers, nowNanos);
+                : exchanges.advance(boot(), ring, isTick, statuses.pendingPeers(), nowNanos);
         isTableStale |= !completed.isEmpty();
         return completed;
     }
@@ -484,6 +449,12 @@ public final class Rotation implements AutoCloseable {
             }
             areAdvertisementsStale = true;
             isTableStale = true;
+        }
+    }
+
+    private void sendNewestKey(Peer peer) {
+        if (!ring.isEmpty()) {
+            channels.send(peer, RotationCodec.encode(new Grant(ring.keys().getLast(), ring.dueMillis())));
         }
     }
 
@@ -523,7 +494,7 @@ public final class Rotation implements AutoCloseable {
             areAdvertisementsStale = true;
         }
         if (wasPaused || !isStarted) {
-            leaderEligibleNanos = nowNanos + config.grace().toNanos();
+            generator.holdOff(nowNanos);
         }
         isStarted = true;
         tickedNanos = nowNanos;
@@ -538,17 +509,6 @@ public final class Rotation implements AutoCloseable {
         long latest = wallMillis + config.interval().toMillis();
         if (!ring.isEmpty() && ring.dueMillis() > latest) {
             change(ring.withDue(latest));
-        }
-    }
-
-    /**
-     * Periodically requests a status message from a random peer. The reply reveals whether this node was restored from
-     * a snapshot.
-     */
-    private void pollRandomPeer(long nowNanos) {
-        if (nowNanos - lastPollNanos >= config.grace().toNanos()) {
-            lastPollNanos = nowNanos;
-            peers.random(random).ifPresent(Peer::requestAck);
         }
     }
 
@@ -567,68 +527,7 @@ public final class Rotation implements AutoCloseable {
         return newest != null && pairKeys.isHalfFull(newest);
     }
 
-    // ------------------------------------------------------------------ messages
-
-    private void applyStatus(Peer peer, Status status, Channels.Received received) throws MalformedMessageException {
-        BootId own = associations.self().boot();
-        if (peer.acknowledgesUnsentStatus(status, own)) {
-            onRollbackReported(peer, status);
-        }
-        Incarnation before = peer.incarnation();
-        boolean isApplied = peer.apply(status, own);
-        Incarnation after = peer.incarnation();
-        if (after != null && after.boot().equals(status.from())) {
-            byte[] share = received.share();
-            if (share != null) {
-                channels.acceptShare(peer, share);
-            } else if (!received.isAuthentic() && !after.equals(before)) {
-                peer.channel().reset(); // The new run may be of an earlier version.
-            }
-        }
-        BootId claimant = peer.unverifiedBootId();
-        if (!isApplied && claimant != null && claimant.equals(status.from())) {
-            channels.sendChallenge(peer, peer.challenge(own, claimant), received);
-        } else if (isApplied || status.answer()) {
-            // reply even to an outdated status message, so that a peer restored from a snapshot can detect the restore
-            if (status.answer()) {
-                peer.scheduleReply();
-            }
-            pendingPeers.add(peer);
-        }
-    }
-
-    /**
-     * One peer's report of a rollback may be false, so it suspends only the traffic to that peer, until a rotation has
-     * replaced every association without loss. The other peers are asked at once, and a second report is believed.
-     */
-    private void onRollbackReported(Peer witness, Status status) {
-        boolean isNew = !witness.isRollbackWitness();
-        witness.suspectRollback(status, ring);
-        pendingPeers.add(witness);
-        if (!isNew) {
-            return;
-        }
-        boolean isAuthenticated = false;
-        for (Peer peer : peers) {
-            isAuthenticated |= channels.isRequired(peer);
-            if (peer.isParticipating()) {
-                peer.poll();
-                pendingPeers.add(peer);
-            }
-        }
-        // A member can forge a second report in the name of a peer that does not authenticate its messages.
-        List<Peer> witnesses = peers.rollbackWitnesses();
-        long credible = isAuthenticated
-                ? witnesses.stream().filter(channels::isRequired).count()
-                : witnesses.size();
-        isSetBack |= credible > 1 || peers.size() == 1;
-    }
-
-    private void sendNewestKey(Peer peer) {
-        if (!ring.isEmpty()) {
-            channels.send(peer, RotationCodec.encode(new Grant(ring.keys().getLast(), ring.dueMillis())));
-        }
-    }
+    // ------------------------------------------------------------------ advertisements
 
     private void refreshAll() {
         areAdvertisementsStale = false;
@@ -647,23 +546,6 @@ public final class Rotation implements AutoCloseable {
         peer.setAdvertisement(advertisement);
         isTableStale |= peer.updateTableEntry(associations.selectOutbound(ring, peer));
         return advertisement;
-    }
-
-    /** Sends a status message to each live peer that has not acknowledged the latest one. */
-    private void sendDueStatuses(long nowNanos) {
-        long retry = config.retry().toNanos();
-        long backoff = peers.backoffNanos(retry);
-        int remaining = MAX_MESSAGES_PER_TICK;
-        for (Peer peer : peers.after(name)) {
-            if (remaining > 0 && peer.isAlive() && peer.isDue(nowNanos, retry, backoff)) {
-                sendStatus(peer, refresh(peer), nowNanos);
-                remaining--;
-            }
-        }
-    }
-
-    private void sendStatus(Peer peer, Peer.Advertisement advertisement, long nowNanos) {
-        channels.sendStatus(peer, peer.nextStatus(associations.self().boot(), advertisement, nowNanos));
     }
 
     private void publish() {
