@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * or {@linkplain #drop drop} them, and a device or socket sends them. The worker thread owns the batch. Devices and
  * sockets borrow it for the duration of a call and must not retain references to it.
  *
+ * <p><b>Layout.</b> Each property of a packet is one primitive array, and most methods only access an element. They are
+ * all in this class so that a stage reaches every property without following a further reference.
+ *
  * <p>Not thread-safe. Nothing is allocated after construction.
  */
 public final class PacketBatch implements AutoCloseable {
@@ -223,6 +226,8 @@ public final class PacketBatch implements AutoCloseable {
         return enoughBytes + room + capacity * (HEAD_ROOM + MAX_ENCRYPTION_OVERHEAD);
     }
 
+    // ------------------------------------------------------------------ capacity
+
     /** Returns the memory to which {@link #start} and all other offsets refer. */
     public Memory memory() {
         return memory;
@@ -290,6 +295,8 @@ public final class PacketBatch implements AutoCloseable {
         contiguousAreaUsed = 0;
         bytes = 0;
     }
+
+    // ------------------------------------------------------------------ receiving
 
     /** Returns the offset in {@link #memory()} of the next free receive buffer, which has {@link #room()} bytes. */
     public int nextStart() {
@@ -374,6 +381,8 @@ public final class PacketBatch implements AutoCloseable {
         return index;
     }
 
+    // ------------------------------------------------------------------ bounds of a packet
+
     /** Returns the offset of the packet's first byte in {@link #memory()}. */
     public int start(int index) {
         return start[index];
@@ -455,6 +464,8 @@ public final class PacketBatch implements AutoCloseable {
         }
         length[index] = bytes;
     }
+
+    // ------------------------------------------------------------------ metadata
 
     /** Returns the hash of the inner flow (addresses, protocol and ports), which is the same for both directions. */
     public int flow(int index) {
@@ -552,6 +563,8 @@ public final class PacketBatch implements AutoCloseable {
         return arrival[one] == arrival[other];
     }
 
+    // ------------------------------------------------------------------ offloads
+
     /**
      * Returns the payload size in bytes of each segment of a GSO packet (the last may be shorter), or 0 for an ordinary
      * packet.
@@ -609,6 +622,8 @@ public final class PacketBatch implements AutoCloseable {
         segmentSize[index] = 0;
         checksumFrom[index] = NONE;
     }
+
+    // ------------------------------------------------------------------ segmentation (GSO)
 
     /** Returns whether there are header buffers left to {@link #cut} a packet into this many segments. */
     public boolean canCut(int count) {
@@ -745,6 +760,8 @@ public final class PacketBatch implements AutoCloseable {
         return total;
     }
 
+    // ------------------------------------------------------------------ coalescing (GRO)
+
     /**
      * Appends a segment to a GRO packet. The segment is then not sent separately.
      *
@@ -780,6 +797,8 @@ public final class PacketBatch implements AutoCloseable {
     public boolean isPart(int index) {
         return first[index] != index;
     }
+
+    // ------------------------------------------------------------------ drops
 
     /**
      * Marks the packet and all segments coalesced into it as dropped, so that they are not processed further. If a
