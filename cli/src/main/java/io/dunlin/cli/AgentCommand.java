@@ -1,11 +1,8 @@
 package io.dunlin.cli;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node agent}: locates the Java agent. */
 @Command(
@@ -19,24 +16,19 @@ import picocli.CommandLine.Spec;
             "  java -javaagent:$(overlay-node agent --path)=name=web,private,key-file=cluster.key -jar web.jar",
             "  java -javaagent:$(overlay-node agent --path)=name=api,private,key-file=cluster.key,join=host1 -jar api.jar"
         })
-final class AgentCommand implements Runnable {
+final class AgentCommand extends BaseCommand implements Runnable {
     @Option(names = "--path", description = "Print only the path of the agent's jar.")
     private boolean pathOnly;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public void run() {
         Path jar = AgentJar.find();
-        PrintWriter out = spec.commandLine().getOut();
         if (pathOnly) {
-            out.println(jar);
+            out().println(jar);
         } else {
-            out.println("To put a JVM program on the overlay, start it with the agent:");
-            out.println("  java -javaagent:" + jar + "=name=NAME,private,key-file=FILE[,join=HOST] -jar app.jar");
+            out().println("To put a JVM program on the overlay, start it with the agent:");
+            out().println("  java -javaagent:" + jar + "=name=NAME,private,key-file=FILE[,join=HOST] -jar app.jar");
         }
-        out.flush();
+        out().flush();
     }
 }

@@ -7,7 +7,6 @@ import io.dunlin.node.CaptureOptions;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node capture}: writes the packets of a running node's endpoints as pcapng. */
 @Command(
@@ -33,7 +30,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node capture --endpoint web -w - | wireshark -k -i -",
             "  overlay-node capture --count 20 -w - | tcpdump -n -r -"
         })
-final class CaptureCommand implements Callable<Integer> {
+final class CaptureCommand extends BaseCommand implements Callable<Integer> {
     /** How long Ctrl-C waits for the buffered packets to be written. */
     private static final long DRAIN_SECONDS = 5;
 
@@ -72,10 +69,6 @@ final class CaptureCommand implements Callable<Integer> {
                     + ". Default: whole packets.")
     private @Nullable Integer snapLength;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
         if (count != null && count < 1) {
@@ -96,33 +89,32 @@ final class CaptureCommand implements Callable<Integer> {
     }
 
     private void transfer(CaptureClient client, CaptureOutput output) throws IOException {
-        PrintWriter err = spec.commandLine().getErr();
         var done = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> drain(client, done, err)));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> drain(client, done)));
         try {
-            err.println("capturing; press Ctrl-C to stop");
+            err().println("capturing; press Ctrl-C to stop");
             CaptureClient.Totals totals = client.transferTo(output);
-            err.println(totals.packets() + (totals.packets() == 1 ? " packet" : " packets") + " captured, "
+            err().println(totals.packets() + (totals.packets() == 1 ? " packet" : " packets") + " captured, "
                     + totals.dropped() + " dropped from the capture");
         } catch (CaptureOutput.ReaderExitedException e) {
-            err.println("capture stopped: " + e.getMessage());
+            err().println("capture stopped: " + e.getMessage());
         } finally {
             done.countDown();
         }
     }
 
     /** Lets a capture that is interrupted by a signal write its remaining packets and its statistics. */
-    private static void drain(CaptureClient client, CountDownLatch done, PrintWriter err) {
+    private void drain(CaptureClient client, CountDownLatch done) {
         try {
             if (done.getCount() > 0) {
                 client.stop();
             }
             if (!done.await(DRAIN_SECONDS, TimeUnit.SECONDS)) {
-                err.println(
+                err().println(
                         "the capture is incomplete: its last packets were not written within " + DRAIN_SECONDS + " s");
             }
         } catch (IOException e) {
-            err.println("cannot stop the capture: " + OneLine.of(e));
+            err().println("cannot stop the capture: " + OneLine.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -3,31 +3,22 @@ package io.dunlin.cli;
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The base class of commands that send a request to a running node and print the reply as text or JSON. */
-abstract class ClientCommand implements Callable<Integer> {
+abstract class ClientCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     /**
      * The output of a command in each of its three formats.
@@ -63,22 +54,13 @@ abstract class ClientCommand implements Callable<Integer> {
 
     abstract Output execute(ControlClient node) throws IOException;
 
-    /** Prints a progress message or a warning on standard error. */
-    final void printNotice(String line) {
-        spec.commandLine().getErr().println(PrintableText.of(line));
-    }
-
-    final CommandLine commandLine() {
-        return spec.commandLine();
-    }
-
     /** Returns the terminal that the output is meant for. JSON is meant for programs, wherever it is printed. */
     final Terminal terminal() {
-        return !json && spec.root().userObject() instanceof RootCommand root ? root.terminal() : Terminal.NONE;
+        return !json && spec().root().userObject() instanceof RootCommand root ? root.terminal() : Terminal.NONE;
     }
 
     /** Returns whether to repeat the request, as in watch mode. May block until the next request is due. */
-    boolean shouldRepeat(PrintWriter out) {
+    boolean shouldRepeat() {
         return false;
     }
 
@@ -103,10 +85,9 @@ abstract class ClientCommand implements Callable<Integer> {
             throw new BadInput("--json and --format " + format + " cannot be combined: use only one");
         }
         validate();
-        PrintWriter out = spec.commandLine().getOut();
         do {
-            print(out, format);
-        } while (shouldRepeat(out));
+            print(format);
+        } while (shouldRepeat());
         return exitCode();
     }
 
@@ -115,17 +96,17 @@ abstract class ClientCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void print(PrintWriter out, FormatOption.@Nullable Format format) throws IOException {
+    private void print(FormatOption.@Nullable Format format) throws IOException {
         try (var node = ControlClient.connect(nodeOptions.socket())) {
             Output output = execute(node);
             if (json) {
-                out.println(JsonText.indented(output.json()));
+                out().println(JsonText.indented(output.json()));
             } else if (format == FormatOption.Format.JSON) {
                 for (Object each : output.objects()) {
-                    out.println(JsonText.line(each));
+                    out().println(JsonText.line(each));
                 }
             } else {
-                output.lines().forEach(line -> out.println(PrintableText.of(line)));
+                output.lines().forEach(this::printLine);
                 output.warnings().forEach(this::printNotice);
             }
         }

@@ -3,7 +3,6 @@ package io.dunlin.cli;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.ForwardingSpec;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -17,9 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node connect}: connects standard input and output to a workload. */
 @Command(
@@ -32,7 +29,7 @@ import picocli.CommandLine.Spec;
             "  printf 'GET / HTTP/1.0\\r\\n\\r\\n' | overlay-node connect web:80",
             "  ssh -o ProxyCommand='overlay-node connect %%h:%%p' user@build"
         })
-final class ConnectCommand implements Callable<Integer> {
+final class ConnectCommand extends BaseCommand implements Callable<Integer> {
     /** How long to wait for an error message from the node after a connection has closed without data. */
     private static final long ERROR_TIMEOUT_SECONDS = 1;
 
@@ -46,10 +43,6 @@ final class ConnectCommand implements Callable<Integer> {
             paramLabel = "NAME:PORT",
             description = "The target: a service name, endpoint name or IP address, and a port.")
     private String target = "";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     /**
      * An event reported by the node. The first event carries the path of the Unix domain socket to connect to; later
@@ -98,10 +91,6 @@ final class ConnectCommand implements Callable<Integer> {
         if (events.poll(ERROR_TIMEOUT_SECONDS, TimeUnit.SECONDS) instanceof Event.Failed(String line)) {
             throw new IOException(line);
         }
-    }
-
-    private void printNotice(String line) {
-        spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
     private void listen(ForwardingNode node, BlockingQueue<Event> events) {

@@ -87,9 +87,7 @@ abstract class ConvergingCommand extends ClientCommand {
         if (isQuiet) {
             return new PrintWriter(Writer.nullWriter());
         }
-        return terminal == Terminal.NONE
-                ? commandLine().getErr()
-                : commandLine().getOut();
+        return terminal == Terminal.NONE ? err() : out();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,9 +20,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node keys create}: writes the key file of a cluster without managers. */
 @Command(
@@ -34,32 +31,27 @@ import picocli.CommandLine.Spec;
                     + " is checked and kept. A swarm needs no key file."
         },
         footer = {"  overlay-node keys create cluster.key", "  scp -p cluster.key host2:"})
-final class CreateKeyCommand implements Runnable {
+final class CreateKeyCommand extends BaseCommand implements Runnable {
     private static final int KEY_BYTES = 32;
 
     @Parameters(paramLabel = "FILE", description = "The file to create.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Path file;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public void run() {
-        PrintWriter out = spec.commandLine().getOut();
         try {
             create();
-            out.println("created " + file + ": copy it to every host, and keep it secret");
+            out().println("created " + file + ": copy it to every host, and keep it secret");
         } catch (FileAlreadyExistsException _) {
             var _ = KeyFile.read(file);
-            out.println("kept " + file + ", which already has a key");
+            out().println("kept " + file + ", which already has a key");
         } catch (NoSuchFileException e) {
             throw new BadInput("cannot create key file " + file + ": its directory does not exist", e);
         } catch (IOException e) {
             throw new BadInput("cannot create key file " + file + ": " + OneLine.reason(e), e);
         }
-        out.flush();
+        out().flush();
     }
 
     /** Sets the permissions as it creates the file, so that nobody else can ever have opened it. */

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node demo}: runs a demonstration swarm on this machine. */
 @Command(
@@ -31,7 +29,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node demo --keep    # keep the swarm running",
             "  overlay-node demo --json results.json --megabytes 1000"
         })
-final class DemoCommand implements Callable<Integer> {
+final class DemoCommand extends BaseCommand implements Callable<Integer> {
     private static final int MAX_MEGABYTES = 10_000;
 
     @Option(
@@ -55,10 +53,6 @@ final class DemoCommand implements Callable<Integer> {
                     + ". Default: ${DEFAULT-VALUE}.")
     private int megabytes;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (megabytes < 1 || megabytes > MAX_MEGABYTES) {
@@ -76,11 +70,7 @@ final class DemoCommand implements Callable<Integer> {
             throw new BadInput("--keep cannot be combined with --agent, which starts no swarm");
         }
         var options = new Demo.Options(Optional.ofNullable(json), keep, megabytes, Version.text(), AgentJar::find);
-        var launcher = new DemoLauncher(
-                options,
-                Main::run,
-                spec.commandLine().getOut(),
-                spec.commandLine().getErr());
+        var launcher = new DemoLauncher(options, Main::run, out(), err());
         return agentOnly ? launcher.runAgentOnly() : launcher.run();
     }
 }

@@ -5,7 +5,6 @@ import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.spec.EndpointJson;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -18,10 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node exec}: runs a program in a temporary network namespace with its own endpoint. */
 @Command(
@@ -35,7 +32,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node exec --network backend -- curl http://web/",
             "  overlay-node exec --network backend --gateway -- bash"
         })
-final class ExecCommand implements Callable<Integer> {
+final class ExecCommand extends BaseCommand implements Callable<Integer> {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
     @Mixin
@@ -51,10 +48,6 @@ final class ExecCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = new ArrayList<>();
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -87,10 +80,6 @@ final class ExecCommand implements Callable<Integer> {
         } finally {
             cleanUp.run();
         }
-    }
-
-    private void printNotice(String line) {
-        spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
     private void cleanUp(Path socket, String name) {

@@ -7,7 +7,6 @@ import io.dunlin.cli.log.ProgramLog;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.TypedAddress;
 import java.io.InputStreamReader;
@@ -17,9 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node gossip}: runs a standalone gossip member until a signal or a {@code leave} command stops it. */
 @Command(
@@ -60,7 +57,7 @@ import picocli.CommandLine.Spec;
             "  stats                       print counters, and rejected messages by reason",
             "  leave                       leave the cluster and exit"
         })
-final class GossipCommand implements Callable<Integer> {
+final class GossipCommand extends BaseCommand implements Callable<Integer> {
     @Option(
             names = "--name",
             required = true,
@@ -112,14 +109,10 @@ final class GossipCommand implements Callable<Integer> {
                     + GossipConfig.MAX_PROTOCOL + ". All versions are accepted. Default: ${DEFAULT-VALUE}.")
     private int protocol;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws InterruptedException {
         ProgramLog.configure(LogLevel.INFO, LogFormat.TEXT);
-        GossipAgent agent = GossipAgent.start(config(), spec.commandLine().getOut());
+        GossipAgent agent = GossipAgent.start(config(), out());
         // The shutdown hook runs when a signal arrives. The JVM then exits with status 128 plus the signal number.
         Runtime.getRuntime().addShutdownHook(new Thread(agent::close));
         Thread.ofPlatform()
@@ -144,7 +137,7 @@ final class GossipCommand implements Callable<Integer> {
                     advertise == null
                             ? config
                             : config.advertise(TypedAddress.parse(advertise, 0).toString()),
-                    warning -> spec.commandLine().getErr().println(PrintableText.of(warning)));
+                    this::printNotice);
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }

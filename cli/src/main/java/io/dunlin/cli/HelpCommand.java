@@ -3,9 +3,7 @@ package io.dunlin.cli;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code overlay-node help}: prints the help for a command, like its {@code --help} option. */
@@ -13,20 +11,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "help",
         description = "Show help for a command.",
         footer = {"  overlay-node help run", "  overlay-node help service create"})
-final class HelpCommand implements Runnable {
+final class HelpCommand extends BaseCommand implements Runnable {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",
             description = "The command, such as \"run\" or \"service create\".")
     private List<String> names = List.of();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public void run() {
-        CommandLine command = spec.parent().commandLine();
+        CommandLine command = spec().parent().commandLine();
         for (String name : names) {
             CommandLine next = command.getSubcommands().get(name);
             if (next == null) {

@@ -5,13 +5,11 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.NetworkInterface;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -26,8 +24,6 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node info}: shows which node features this host supports, and its swarm. */
 @Command(
@@ -42,7 +38,7 @@ import picocli.CommandLine.Spec;
             "  sudo overlay-node info",
             "  overlay-node info --format json | jq .interfaces"
         })
-final class InfoCommand implements Callable<Integer> {
+final class InfoCommand extends BaseCommand implements Callable<Integer> {
     private static final Path TUN = Path.of("/dev/net/tun");
 
     /** The bit numbers of capabilities in CapEff, from linux/capability.h. */
@@ -56,18 +52,13 @@ final class InfoCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions node = new ControlOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
         HostInfo info = info();
         if (format.value() == FormatOption.Format.JSON) {
-            out.println(JsonText.line(info));
+            out().println(JsonText.line(info));
         } else {
-            info.lines().forEach(line -> out.println(PrintableText.of(line)));
+            info.lines().forEach(this::printLine);
         }
         return ExitCode.OK;
     }

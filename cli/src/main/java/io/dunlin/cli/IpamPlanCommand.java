@@ -1,7 +1,5 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
@@ -19,15 +17,12 @@ import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node ipam plan}: shows, in order, the subnets that would be allocated from empty address pools. */
 @Command(
@@ -41,7 +36,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node ipam plan --default-addr-pool 10.20.0.0/16 --default-addr-pool 10.30.0.0/16 --default-addr-pool-mask-length 26 --take 5",
             "  overlay-node ipam plan --default-addr-pool fd00::/8 --exclude fd00:0:0:1::/64 --take 3 --json | jq .subnets"
         })
-final class IpamPlanCommand implements Callable<Integer> {
+final class IpamPlanCommand extends BaseCommand implements Callable<Integer> {
     private static final int MAX_TAKE = 1_000_000;
 
     @Mixin
@@ -64,10 +59,6 @@ final class IpamPlanCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     /** One output row, which describes an allocated subnet. */
     record Row(String subnet, String gateway, String endpoints) {
@@ -131,16 +122,12 @@ final class IpamPlanCommand implements Callable<Integer> {
     }
 
     private void print(Plan plan) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            var mapper = JsonMapper.builder()
-                    .enable(SerializationFeature.INDENT_OUTPUT)
-                    .build();
-            out.println(mapper.writeValueAsString(plan));
+            out().println(JsonText.indented(plan));
             return;
         }
-        plan.subnets().forEach(row -> out.println(row));
-        plan.pools().forEach(pool -> out.println("free in " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
+        plan.subnets().forEach(row -> out().println(row));
+        plan.pools().forEach(pool -> out().println("free in " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
     }
 
     private IpamConfig config() {

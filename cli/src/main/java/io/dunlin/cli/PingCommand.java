@@ -7,20 +7,16 @@ import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node ping}: probes the paths from a running node to others. */
 @Command(
@@ -36,7 +32,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node ping web                     # the nodes of a service's backends",
             "  overlay-node ping --until-direct laptop   # wait for hole punching"
         })
-final class PingCommand implements Callable<Integer> {
+final class PingCommand extends BaseCommand implements Callable<Integer> {
     private static final int DEFAULT_COUNT = 4;
     private static final int DEFAULT_COUNT_UNTIL_DIRECT = 10;
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
@@ -72,10 +68,6 @@ final class PingCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     /** One line of the JSON output. The sequence number starts at 1, and is the same for all nodes of a round. */
     record JsonProbe(long sequence, String node, boolean answered, PathReply path) {}
 
@@ -83,36 +75,31 @@ final class PingCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         long rounds = rounds();
         Duration pause = interval();
-        PrintWriter out = spec.commandLine().getOut();
         var transcript = new PingTranscript();
         try (var client = ControlClient.connect(nodeOptions.socket())) {
             long sequence = 0;
             do {
-                print(out, ++sequence, client.sendAndWait(new Ping(target, timeout)), transcript);
+                print(++sequence, client.sendAndWait(new Ping(target, timeout)), transcript);
             } while (sequence < rounds
                     && !(isUntilDirect && transcript.notDirect().isEmpty())
-                    && !out.checkError() // The reader of a pipe has exited.
+                    && !out().checkError() // The reader of a pipe has exited.
                     && ClientCommand.pause(pause));
         }
         if (!json) {
-            print(out, transcript.summary());
+            transcript.summary().forEach(this::printLine);
         }
         return exitCode(transcript);
     }
 
-    private void print(PrintWriter out, long sequence, PingReply reply, PingTranscript transcript) throws IOException {
+    private void print(long sequence, PingReply reply, PingTranscript transcript) throws IOException {
         List<String> lines = transcript.add(reply);
         if (!json) {
-            print(out, lines);
+            lines.forEach(this::printLine);
             return;
         }
         for (PingReply.Probe probe : reply.probes()) {
-            out.println(JsonText.line(new JsonProbe(sequence, probe.node(), probe.answered(), probe.path())));
+            out().println(JsonText.line(new JsonProbe(sequence, probe.node(), probe.answered(), probe.path())));
         }
-    }
-
-    private static void print(PrintWriter out, List<String> lines) {
-        lines.forEach(line -> out.println(PrintableText.of(line)));
     }
 
     private int exitCode(PingTranscript transcript) {
@@ -122,13 +109,11 @@ final class PingCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         String names = String.join(", ", failed);
-        print(
-                spec.commandLine().getErr(),
-                List.of(
-                        isSilent
-                                ? "no reply from " + names
-                                        + ": see \"overlay-node status\", and run \"overlay-node netcheck\" on both nodes"
-                                : "no direct path to " + names + ": run \"overlay-node netcheck\" on both nodes"));
+        printNotice(
+                isSilent
+                        ? "no reply from " + names
+                                + ": see \"overlay-node status\", and run \"overlay-node netcheck\" on both nodes"
+                        : "no direct path to " + names + ": run \"overlay-node netcheck\" on both nodes");
         return ExitCode.FAILED;
     }
 

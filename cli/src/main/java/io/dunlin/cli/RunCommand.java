@@ -18,7 +18,6 @@ import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
@@ -48,7 +47,6 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node run}: runs a node until a signal stops it. */
 @Command(
@@ -61,7 +59,7 @@ import picocli.CommandLine.Spec;
         footer = {"  overlay-node run --config node.yaml", "  overlay-node run --config node.yaml --check && echo fine"
         },
         modelTransformer = RunCommand.WithNodeYaml.class)
-final class RunCommand implements Callable<Integer> {
+final class RunCommand extends BaseCommand implements Callable<Integer> {
     /** Appends the configuration file reference to the examples in the help. */
     static final class WithNodeYaml implements IModelTransformer {
         @Override
@@ -186,29 +184,20 @@ final class RunCommand implements Callable<Integer> {
                             + " then decrypt the traffic, so use this only for debugging.")
     private boolean unsafeShowKeys;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    private void printNotice(String printNotice) {
-        spec.commandLine().getErr().println(PrintableText.of(printNotice));
-    }
-
     @Override
     public Integer call() throws Exception {
-        var out = spec.commandLine().getOut();
         if (config == null && (check || watch)) {
             throw new BadInput(
                     (check ? "--check" : "--watch") + " requires a configuration file: set it with --config");
         }
         if (check) {
-            out.println(config + ": " + check());
+            out().println(config + ": " + check());
             return ExitCode.OK;
         }
         log.apply();
         var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
         Consumer<String> progress =
-                log.progressPrinter(out, InstantSource.system()).andThen(notifier::status);
+                log.progressPrinter(out(), InstantSource.system()).andThen(notifier::status);
         Runnable reportReady = notifier.readyWithin(READY_TIMEOUT);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
         plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
@@ -230,7 +219,7 @@ final class RunCommand implements Callable<Integer> {
                     Optional.ofNullable(docker).map(Path::toAbsolutePath).or(() -> plan.flatMap(NodePlan::docker)));
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
-                out.println(
+                out().println(
                         "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {

@@ -6,10 +6,8 @@ import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
 import io.dunlin.daemon.api.spec.LogTimes;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -17,10 +15,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node service logs}: prints the output of a service's tasks on all nodes. */
 @Command(
@@ -32,7 +28,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node service logs --since 10m --timestamps web",
             "  overlay-node service logs --raw k3a9x2    # one task, by the start of its ID"
         })
-final class ServiceLogsCommand implements Callable<Integer> {
+final class ServiceLogsCommand extends BaseCommand implements Callable<Integer> {
     /** The most lines per task in a snapshot. */
     private static final int MAX_SNAPSHOT_LINES = 10_000;
 
@@ -80,10 +76,6 @@ final class ServiceLogsCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
         var selection = new LogReader.Selection(network.value(), name, lines(), sinceTime(), follows);
@@ -92,14 +84,13 @@ final class ServiceLogsCommand implements Callable<Integer> {
             throw new BadInput("--json cannot be combined with --since, --timestamps, --raw or --format:"
                     + " use --format json instead");
         }
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            return printSnapshots(selection.tail(), out);
+            return printSnapshots(selection.tail());
         }
         LogPrinter.Format lineFormat = format.value() == FormatOption.Format.JSON
                 ? (task, line) -> JsonText.line(LogText.object(task, line))
                 : new LogText(hasTimestamps, isRaw)::format;
-        var printer = new LogPrinter(out, spec.commandLine().getErr(), lineFormat);
+        var printer = new LogPrinter(out(), err(), lineFormat);
         try (var node = ControlClient.connect(nodeOptions.socket())) {
             return new LogReader(node::sendAndWait, node::sendAndWait, selection, printer).read()
                     ? ExitCode.OK
@@ -115,7 +106,7 @@ final class ServiceLogsCommand implements Callable<Integer> {
                                 + " restart it with this version",
                         e);
             }
-            return printSnapshots(selection.tail(), out);
+            return printSnapshots(selection.tail());
         }
     }
 
@@ -143,7 +134,7 @@ final class ServiceLogsCommand implements Callable<Integer> {
     }
 
     /** Prints the end of each task's log with the request of version 0.2.0, and repeats that to follow the logs. */
-    private int printSnapshots(@Nullable Integer lines, PrintWriter out) throws IOException {
+    private int printSnapshots(@Nullable Integer lines) throws IOException {
         var positions = new HashMap<String, String>();
         boolean isComplete = true;
         do {
@@ -152,12 +143,12 @@ final class ServiceLogsCommand implements Callable<Integer> {
                 reply = node.send(new GetTaskOutput(network.value(), name, lines, positions));
             }
             if (json) {
-                out.println(JsonText.indented(reply));
+                out().println(JsonText.indented(reply));
             }
             for (OutputReply.Output task : reply.tasks()) {
                 if (!json) {
                     String prefix = task.name() + "@" + task.node() + " | ";
-                    task.text().lines().forEach(line -> out.println(PrintableText.of(prefix + line)));
+                    task.text().lines().forEach(line -> printLine(prefix + line));
                 }
                 if (!task.position().isEmpty()) {
                     positions.put(task.id(), task.position());
@@ -165,7 +156,7 @@ final class ServiceLogsCommand implements Callable<Integer> {
                     isComplete = false; // Output always comes with a position, so this text is an error message.
                 }
             }
-        } while (follows && !out.checkError() && ClientCommand.pause(LogReader.POLL_INTERVAL));
+        } while (follows && !out().checkError() && ClientCommand.pause(LogReader.POLL_INTERVAL));
         return isComplete || follows ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -5,10 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /**
@@ -38,10 +36,6 @@ final class StackCommand extends CommandGroup {
         @Unmatched
         private List<String> undeclared = new ArrayList<>();
 
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private CommandSpec spec;
-
         @Override
         final String feature() {
             return "overlay-node stack";
@@ -49,7 +43,7 @@ final class StackCommand extends CommandGroup {
 
         @Override
         final List<String> arguments() {
-            return DockerArguments.of(spec.root().commandLine().getParseResult().expandedArgs())
+            return DockerArguments.of(spec().root().commandLine().getParseResult().expandedArgs())
                     .docker();
         }
     }

@@ -18,7 +18,6 @@ import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,11 +90,11 @@ final class StatusCommand extends ClientCommand {
     }
 
     @Override
-    boolean shouldRepeat(PrintWriter out) {
+    boolean shouldRepeat() {
         if (!watch || !pause(REFRESH_INTERVAL)) {
             return false;
         }
-        out.println(terminal() == Terminal.ANSI ? CLEAR : "");
+        out().println(terminal() == Terminal.ANSI ? CLEAR : "");
         return true;
     }
 

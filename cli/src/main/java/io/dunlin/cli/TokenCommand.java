@@ -107,7 +107,7 @@ final class TokenCommand extends CommandGroup {
 
         @Override
         int exitCode() {
-            if (commandLine().getOut().checkError()) {
+            if (out().checkError()) {
                 printNotice("cannot write the token to standard output: run \"overlay-node token rm " + name
                         + "\", and create it again");
                 return ExitCode.SOFTWARE;

@@ -3,16 +3,12 @@ package io.dunlin.cli;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node trace}: traces packets through a running node. */
 @Command(
@@ -26,7 +22,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node trace --node host1 --packets 100",
             "  overlay-node trace --service db --verdict refused"
         })
-final class TraceCommand implements Callable<Integer> {
+final class TraceCommand extends BaseCommand implements Callable<Integer> {
     private static final int MAX_PACKETS = 10_000;
 
     @Mixin
@@ -42,19 +38,14 @@ final class TraceCommand implements Callable<Integer> {
             description = "Set the number of packets to trace, 1 to " + MAX_PACKETS + ". Default: ${DEFAULT-VALUE}.")
     private int packets;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
         if (packets < 1 || packets > MAX_PACKETS) {
             throw new BadInput("invalid --packets " + packets + ": expected 1 to " + MAX_PACKETS);
         }
         FlowSelection selection = filter.selection();
-        PrintWriter out = spec.commandLine().getOut();
         try (var client = ControlClient.connect(nodeOptions.socket())) {
-            client.trace(packets, selection, line -> out.println(PrintableText.of(line)));
+            client.trace(packets, selection, this::printLine);
         }
         return ExitCode.OK;
     }
