@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The base class of commands that send a request to a running node and print the reply as text or JSON. */
@@ -39,10 +40,10 @@ abstract class ClientCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the {@code --format} option, or null if the command does not have it. */
-    @Nullable
-    FormatOption format() {
-        return null;
+    /** Returns the value of {@code --format}. A command offers the option by mixing in a {@link FormatOption}. */
+    private FormatOption.@Nullable Format format() {
+        OptionSpec option = spec().findOption("--format");
+        return option == null ? null : option.getValue();
     }
 
     /**
@@ -79,8 +80,7 @@ abstract class ClientCommand extends BaseCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws IOException {
-        FormatOption option = format();
-        FormatOption.Format format = option == null ? null : option.value();
+        FormatOption.Format format = format();
         if (json && format != null) {
             throw new BadInput("--json and --format " + format + " cannot be combined: use only one");
         }

@@ -125,12 +125,7 @@ final class ConfigCommand extends CommandGroup {
             })
     static final class Inspect extends PerConfigCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Output execute(ControlClient node) throws IOException {

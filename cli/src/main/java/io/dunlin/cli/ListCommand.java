@@ -8,17 +8,12 @@ import picocli.CommandLine.Option;
 /** The base class of commands that list objects, with the options of Docker's {@code ls} commands. */
 abstract class ListCommand extends ClientCommand {
     @Mixin
-    private FormatOption format = new FormatOption();
+    FormatOption format = new FormatOption();
 
     @Option(
             names = {"-q", "--quiet"},
             description = "Print only IDs or names.")
     private boolean isQuiet;
-
-    @Override
-    final FormatOption format() {
-        return format;
-    }
 
     /**
      * Builds the output of a list command.

@@ -240,16 +240,11 @@ final class NetworkCommand extends CommandGroup {
             footer = {"  overlay-node network inspect backend", "  overlay-node network inspect backend --json"})
     static final class Inspect extends ClientCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
+        FormatOption format = new FormatOption();
 
         @Parameters(paramLabel = "NETWORK", description = "The network name, or its ID in a swarm.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String network;
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
 
         @Override
         Output execute(ControlClient node) throws IOException {

@@ -97,12 +97,7 @@ final class NodeCommand extends CommandGroup {
             footer = {"  overlay-node node inspect self", "  overlay-node node inspect host2 --json"})
     static final class Inspect extends PerNodeCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Request<NodesReply> request(String node) {

@@ -135,12 +135,7 @@ final class SecretCommand extends CommandGroup {
             footer = {"  overlay-node secret inspect db-password --json"})
     static final class Inspect extends PerSecretCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Output execute(ControlClient node) throws IOException {

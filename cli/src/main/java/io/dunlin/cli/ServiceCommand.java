@@ -99,12 +99,7 @@ final class ServiceCommand extends CommandGroup {
             footer = {"  overlay-node service inspect web", "  overlay-node service inspect web --json"})
     static final class Inspect extends SingleServiceCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Output execute(ControlClient node) throws IOException {

@@ -51,12 +51,7 @@ final class ServiceTaskCommands {
         private boolean isQuiet;
 
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         void validate() {

@@ -150,12 +150,7 @@ final class TokenCommand extends CommandGroup {
             footer = {"  overlay-node token inspect ci --json"})
     static final class Inspect extends PerTokenCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Output execute(ControlClient node) throws IOException {
