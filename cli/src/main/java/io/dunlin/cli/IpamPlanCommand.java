@@ -127,7 +127,7 @@ final class IpamPlanCommand extends BaseCommand implements Callable<Integer> {
             return;
         }
         plan.subnets().forEach(row -> out().println(row));
-        plan.pools().forEach(pool -> out().println("free in " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
+        plan.pools().forEach(pool -> printLine("free in " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
     }
 
     private IpamConfig config() {

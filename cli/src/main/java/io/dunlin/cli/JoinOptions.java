@@ -75,12 +75,7 @@ final class JoinOptions {
             throw new BadInput(
                     "--token-file cannot be combined with --key-file, --label or --profile: a swarm's managers decide these");
         }
-        List<HostPort> addresses;
-        try {
-            addresses = parseMembers(SwarmConfig.MANAGER_PORT);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--join " + e.getMessage(), e);
-        }
+        List<HostPort> addresses = BadInput.validated("--join ", () -> parseMembers(SwarmConfig.MANAGER_PORT));
         String token = JoinTokenText.read(tokenFile);
         JoinTokenText.warning(tokenFile).ifPresent(warnings);
         return Optional.of(new TemporaryNode.SwarmAccess(
@@ -123,11 +118,7 @@ final class JoinOptions {
                     .orElseThrow(() ->
                             new BadInput("--data-path-addr: interface " + dataPath + " has no address on this host"));
         }
-        try {
-            return IpAddress.parse(dataPath);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--data-path-addr: " + e.getMessage(), e);
-        }
+        return BadInput.validated("--data-path-addr: ", () -> IpAddress.parse(dataPath));
     }
 
     private static IpAddress sourceAddress(HostPort member) {

@@ -61,11 +61,7 @@ final class PathOptions {
     }
 
     private static <S, V> S apply(String flag, S settings, @Nullable V value, BiFunction<S, V, S> setter) {
-        try {
-            return value == null ? settings : setter.apply(settings, value);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(flag + ": " + e.getMessage(), e);
-        }
+        return BadInput.validated(flag + ": ", () -> value == null ? settings : setter.apply(settings, value));
     }
 
     /**

@@ -128,12 +128,7 @@ final class PingCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private Duration interval() {
-        Duration pause;
-        try {
-            pause = NodeFile.duration(interval);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--interval: " + e.getMessage(), e);
-        }
+        Duration pause = BadInput.validated("--interval: ", () -> NodeFile.duration(interval));
         if (pause.compareTo(MIN_INTERVAL) < 0 || pause.compareTo(MAX_INTERVAL) > 0) {
             throw new BadInput("invalid --interval " + interval + ": expected 10ms to 1h");
         }

@@ -292,12 +292,7 @@ final class RunCommand extends BaseCommand implements Callable<Integer> {
      * fail fast.
      */
     private void checkOptions(Optional<NodePlan> plan) {
-        try {
-            var _ = UpstreamConfig.of(List.of())
-                    .servers(dns.stream().map(NamesReader::server).toList());
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--dns: " + e.getMessage(), e);
-        }
+        var _ = withDnsServers(UpstreamConfig.of(List.of()));
         if (state != null && Files.exists(state) && !Files.isDirectory(state)) {
             throw new BadInput("--state " + state + " is not a directory");
         }
@@ -310,14 +305,12 @@ final class RunCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private EngineApiSetting engineApi(Optional<NodePlan> plan) {
-        try {
-            return Optional.ofNullable(engineApi)
-                    .map(EngineApiSetting::parse)
-                    .or(() -> plan.flatMap(NodePlan::engineApi))
-                    .orElse(EngineApiSetting.IF_AVAILABLE);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--engine-api " + e.getMessage(), e);
-        }
+        return BadInput.validated(
+                "--engine-api ",
+                () -> Optional.ofNullable(engineApi)
+                        .map(EngineApiSetting::parse)
+                        .or(() -> plan.flatMap(NodePlan::engineApi))
+                        .orElse(EngineApiSetting.IF_AVAILABLE));
     }
 
     private MonitoringPorts monitoringPorts(Optional<NodePlan> plan) {
@@ -333,11 +326,7 @@ final class RunCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private static Optional<HostPort> address(String flag, @Nullable String text) {
-        try {
-            return Optional.ofNullable(text).map(ListenAddress::parse);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(flag + " " + e.getMessage(), e);
-        }
+        return BadInput.validated(flag + " ", () -> Optional.ofNullable(text).map(ListenAddress::parse));
     }
 
     private boolean hasOnlyComments() {
@@ -418,12 +407,13 @@ final class RunCommand extends BaseCommand implements Callable<Integer> {
         }
         NamesConfig inFile = plan.node().names();
         UpstreamConfig upstream = inFile.upstream() == null ? UpstreamConfig.of(List.of()) : inFile.upstream();
-        try {
-            return plan.names(inFile.upstream(
-                    upstream.servers(dns.stream().map(NamesReader::server).toList())));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--dns: " + e.getMessage(), e);
-        }
+        return plan.names(inFile.upstream(withDnsServers(upstream)));
+    }
+
+    private UpstreamConfig withDnsServers(UpstreamConfig upstream) {
+        return BadInput.validated(
+                "--dns: ",
+                () -> upstream.servers(dns.stream().map(NamesReader::server).toList()));
     }
 
     /** Overrides the configured address pools if any pool option is given on the command line. */

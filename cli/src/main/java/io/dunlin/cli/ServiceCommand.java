@@ -186,13 +186,14 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         void validate() {
-            if (within == null) {
+            String text = within;
+            if (text == null) {
                 return;
             }
             if (resume) {
                 throw new BadInput("--within " + within + " and --resume cannot be combined: use only one");
             }
-            time = time("--within", within);
+            time = BadInput.validated("--within: ", () -> NodeFile.duration(text));
             if (time.isNegative() || time.compareTo(MAX_TIMEOUT) > 0) {
                 throw new BadInput("invalid --within " + within + ": expected 0s to 24h");
             }
@@ -202,14 +203,6 @@ final class ServiceCommand extends CommandGroup {
         Output execute(ControlClient node) throws IOException {
             return toOutput(node.send(
                     new DrainBackend(network(), service(), backend, resume ? null : time.toMillis(), resume)));
-        }
-    }
-
-    private static Duration time(String option, String text) {
-        try {
-            return NodeFile.duration(text);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(option + ": " + e.getMessage(), e);
         }
     }
 

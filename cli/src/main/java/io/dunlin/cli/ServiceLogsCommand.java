@@ -78,7 +78,8 @@ final class ServiceLogsCommand extends BaseCommand implements Callable<Integer> 
 
     @Override
     public Integer call() throws IOException {
-        var selection = new LogReader.Selection(network.value(), name, lines(), sinceTime(), follows);
+        var selection =
+                new LogReader.Selection(network.value(), name, lines(), since == null ? null : resolve(since), follows);
         boolean fitsSnapshot = since == null && !hasTimestamps && !isRaw && format.value() == null;
         if (json && !fitsSnapshot) {
             throw new BadInput("--json cannot be combined with --since, --timestamps, --raw or --format:"
@@ -125,12 +126,9 @@ final class ServiceLogsCommand extends BaseCommand implements Callable<Integer> 
     }
 
     /** Resolves {@code --since} once, so that a duration does not move while the logs are read. */
-    private @Nullable String sinceTime() {
-        try {
-            return since == null ? null : LogTimes.format(LogTimes.parse(since, Clock.system(ZoneId.systemDefault())));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("invalid --since " + e.getMessage(), e);
-        }
+    private static String resolve(String since) {
+        return BadInput.validated(
+                "invalid --since ", () -> LogTimes.format(LogTimes.parse(since, Clock.system(ZoneId.systemDefault()))));
     }
 
     /** Prints the end of each task's log with the request of version 0.2.0, and repeats that to follow the logs. */

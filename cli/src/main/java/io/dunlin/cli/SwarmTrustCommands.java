@@ -22,12 +22,7 @@ final class SwarmTrustCommands {
 
     /** Parses the value of an option as a duration, in seconds. */
     static int seconds(String option, String text) {
-        long seconds;
-        try {
-            seconds = NodeFile.duration(text).toSeconds();
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(option + " " + e.getMessage(), e);
-        }
+        long seconds = BadInput.validated(option + " ", () -> NodeFile.duration(text).toSeconds());
         if (seconds != (int) seconds) {
             throw new BadInput(option + " " + text + " is out of range: expected at most 68 years");
         }

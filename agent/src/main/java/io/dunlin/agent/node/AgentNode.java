@@ -146,17 +146,13 @@ public final class AgentNode {
         EndpointSpec spec = file.map(ConfigFile::endpoint).orElseGet(() -> EndpointSpec.named(name()));
         var labels = new HashMap<>(file.map(ConfigFile::labels).orElse(Map.of()));
         labels.putAll(options.access().labels());
-        try {
-            return new EndpointSettings(
-                    options.service().map(spec::service).orElse(spec),
-                    EndpointOptions.DEFAULT.labels(labels).labels(),
-                    options.access().policy(),
-                    options.name().isPresent()
-                            || file.isPresent()
-                            || options.state().isPresent());
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> new EndpointSettings(
+                options.service().map(spec::service).orElse(spec),
+                EndpointOptions.DEFAULT.labels(labels).labels(),
+                options.access().policy(),
+                options.name().isPresent()
+                        || file.isPresent()
+                        || options.state().isPresent()));
     }
 
     /** The default name tells apart the JVMs of one host, unless a state directory needs the same name on each start. */

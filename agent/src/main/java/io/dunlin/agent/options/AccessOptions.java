@@ -32,11 +32,8 @@ public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
         if (rules.isEmpty() && mode.isPresent()) {
             throw new BadInput(values.source(Option.ALLOW_MODE) + " has no effect without rules: add allow-from=RULE");
         }
-        try {
-            return mode.orElse(AccessMode.ENFORCE).policy(rules);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(values.source(Option.ALLOW_FROM) + ": " + e.getMessage(), e);
-        }
+        return BadInput.validated(
+                values.source(Option.ALLOW_FROM) + ": ", () -> mode.orElse(AccessMode.ENFORCE).policy(rules));
     }
 
     private static Map<String, String> labels(OptionValues values) {
@@ -44,10 +41,7 @@ public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
         for (String[] pair : values.all(Option.LABEL, text -> text.split("=", 2))) {
             labels.put(pair[0], pair.length == 1 ? "" : pair[1]);
         }
-        try {
-            return EndpointOptions.DEFAULT.labels(labels).labels();
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(values.source(Option.LABEL) + ": " + e.getMessage(), e);
-        }
+        return BadInput.validated(
+                values.source(Option.LABEL) + ": ", () -> EndpointOptions.DEFAULT.labels(labels).labels());
     }
 }

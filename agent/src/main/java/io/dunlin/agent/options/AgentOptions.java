@@ -114,11 +114,8 @@ public record AgentOptions(
             throw new BadInput(values.source(Option.JOIN) + " has " + join.size() + " addresses: the maximum is "
                     + MemberValues.MAX_JOIN + ", and a few are enough");
         }
-        try {
-            var _ = networkSettings(network).spec(network.orElse("default"));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(values.source(Option.SUBNET) + ": " + e.getMessage(), e);
-        }
+        var _ = BadInput.validated(
+                values.source(Option.SUBNET) + ": ", () -> networkSettings(network).spec(network.orElse("default")));
     }
 
     /** Returns how messages name the options. */

@@ -55,11 +55,7 @@ final class AssociationReader {
                 throw new BadInput(from.location() + e.getMessage(), e);
             }
         }
-        try {
-            return new SecurityAssociations(outbound, inbound);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(top.location() + "associations: " + e.getMessage(), e);
-        }
+        return BadInput.validated(top.location() + "associations: ", () -> new SecurityAssociations(outbound, inbound));
     }
 
     private static OutboundSa outbound(MappingReader from, LongSupplier random, PathResolver files) {

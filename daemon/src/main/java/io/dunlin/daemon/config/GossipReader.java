@@ -39,7 +39,7 @@ final class GossipReader {
         String label = from.optional("label", "production", Function.identity()).orElse("");
         boolean compression =
                 from.optional("compression", "true", NodeFile::parseBoolean).orElse(true);
-        return NodeFile.validated(
+        return BadInput.validated(
                 from.location(),
                 () -> new GossipConfig(
                         node,

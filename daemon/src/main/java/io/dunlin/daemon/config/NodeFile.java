@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a node's YAML configuration file into a {@link NodePlan}. */
@@ -193,12 +192,12 @@ public final class NodeFile {
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);
-        var node = validated(
+        var node = BadInput.validated(
                 path.location(),
                 () -> new NodeConfig(
                         name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names,
                         maxFlows));
-        var _ = validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
+        var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
         var networks = top
                 .mappings(
                         "networks",
@@ -255,7 +254,7 @@ public final class NodeFile {
                     from.location() + "\"every\" is too long: the maximum is " + MAX_KEY_INTERVAL.toHours() + "h");
         }
         var ringFile = from.optional("ringFile", "/var/lib/dunlin/ring", files::stateFile);
-        return validated(from.location(), () -> {
+        return BadInput.validated(from.location(), () -> {
             KeysConfig keys = KeysConfig.DEFAULT.every(every);
             return ringFile.map(keys::ringFile).orElse(keys);
         });
@@ -335,7 +334,8 @@ public final class NodeFile {
                 from.optional("encrypted", "true", NodeFile::parseBoolean).orElse(false);
         boolean isInternal =
                 from.optional("internal", "true", NodeFile::parseBoolean).orElse(false);
-        var spec = validated(from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
+        var spec = BadInput.validated(
+                from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
         boolean hasMulticast =
                 from.optional("multicast", "true", NodeFile::parseBoolean).orElse(false);
         boolean hasGateway =
@@ -388,13 +388,13 @@ public final class NodeFile {
         @Nullable
         String service = from.optional("service", "web", Function.identity()).orElse(null);
         int weight = from.integer("weight", 2, 1, EndpointSpec.named(name)::weight);
-        var spec = validated(
+        var spec = BadInput.validated(
                 from.location(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
         @Nullable
         Boolean gateway =
                 from.optional("gateway", "true", NodeFile::parseBoolean).orElse(null);
         Map<String, String> labels = from.strings("labels", "{team: ops}");
-        return validated(
+        return BadInput.validated(
                 from.location(),
                 () -> new DesiredNetwork.Endpoint(Origin.file(from.location()), spec, gateway, labels));
     }
@@ -430,19 +430,7 @@ public final class NodeFile {
         List<IpAddress> addresses = from.list("addresses", "10.0.0.3", IpAddress::parse);
         var vtep = from.required("vtep", "192.168.39.2", IpAddress::parse);
         var mac = from.optional("mac", "\"02:42:0a:00:00:03\"", MacAddress::parse);
-        var spec = validated(from.location(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
+        var spec = BadInput.validated(from.location(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
         return new DesiredNetwork.Remote(Origin.file(from.location()), spec);
-    }
-
-    /**
-     * Returns the result of {@code make}. An {@link IllegalArgumentException} is rethrown as a {@link BadInput}
-     * prefixed with the location.
-     */
-    static <T> T validated(String place, Supplier<T> make) {
-        try {
-            return make.get();
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(place + e.getMessage(), e);
-        }
     }
 }

@@ -31,7 +31,7 @@ final class ServicesReader {
                     List<PublishedPort> ports = from.list("publish", "8088:80", PublishedPort::parse).stream()
                             .flatMap(List::stream)
                             .toList();
-                    return NodeFile.validated(from.location(), () -> {
+                    return BadInput.validated(from.location(), () -> {
                         PublishedPort.check(service, ports);
                         return ports.stream()
                                 .map(port ->
@@ -61,7 +61,7 @@ final class ServicesReader {
     }
 
     private static DesiredNetwork.Service service(MappingReader from) {
-        return NodeFile.validated(from.location(), () -> {
+        return BadInput.validated(from.location(), () -> {
             ServiceSpec spec = ServiceSpec.named(from.name("name", "service", "web"));
             for (String vip : from.list("vips", "10.0.0.80", Function.identity())) {
                 spec = spec.vip(vip);

@@ -57,7 +57,7 @@ final class KeyGenerator {
         return RingKey.random(id, config.keyLength(), random);
     }
 
-    /** Returns when the rotation after this one is due. It keeps to the schedule, but does not make up for missed ones. */
+    /** Returns when the rotation after this one is due. It keeps to the schedule, but skips missed rotations. */
     long nextDueMillis(KeyRing ring, long wallMillis) {
         long interval = config.interval().toMillis();
         boolean isOnTime =

@@ -68,18 +68,14 @@ public record EndpointJson(
      * @throws BadInput if a value is invalid
      */
     public EndpointSpec toSpec() {
-        try {
-            return new EndpointSpec(
-                    name,
-                    addresses.stream().map(IpAddress::parse).toList(),
-                    device == null ? EndpointSpec.DEFAULT_DEVICE : device,
-                    place(),
-                    routes.stream().map(Cidr::parse).toList(),
-                    service,
-                    weight == null ? 1 : weight);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> new EndpointSpec(
+                name,
+                addresses.stream().map(IpAddress::parse).toList(),
+                device == null ? EndpointSpec.DEFAULT_DEVICE : device,
+                place(),
+                routes.stream().map(Cidr::parse).toList(),
+                service,
+                weight == null ? 1 : weight));
     }
 
     /**
@@ -88,11 +84,7 @@ public record EndpointJson(
      * @throws BadInput if a value is invalid
      */
     public DesiredNetwork.Endpoint toDesired() {
-        try {
-            return new DesiredNetwork.Endpoint(Origin.COMMAND, toSpec(), gateway, labels);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> new DesiredNetwork.Endpoint(Origin.COMMAND, toSpec(), gateway, labels));
     }
 
     private EndpointSpec.Place place() {

@@ -121,16 +121,12 @@ public record NetworkJson(
     }
 
     private NetworkSpec commonSpec() {
-        try {
-            return new NetworkSpec(
-                    name,
-                    vni == null ? null : new Vni(vni),
-                    subnets.stream().map(Cidr::parse).toList(),
-                    encrypted,
-                    internal,
-                    mtu);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> new NetworkSpec(
+                name,
+                vni == null ? null : new Vni(vni),
+                subnets.stream().map(Cidr::parse).toList(),
+                encrypted,
+                internal,
+                mtu));
     }
 }

@@ -130,12 +130,7 @@ public record PathHandler(OverlayNode node) {
     }
 
     private static Duration timeout(@Nullable String text, Duration byDefault) {
-        Duration timeout;
-        try {
-            timeout = text == null ? byDefault : NodeFile.duration(text);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("timeout: " + e.getMessage(), e);
-        }
+        Duration timeout = BadInput.validated("timeout: ", () -> text == null ? byDefault : NodeFile.duration(text));
         if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new BadInput("invalid timeout " + text + ": expected more than 0s and at most 1m");
         }
