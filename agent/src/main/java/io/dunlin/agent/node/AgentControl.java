@@ -118,7 +118,7 @@ record AgentControl(
     }
 
     /** The client is the application, unless the request names another. */
-    private ExplainReply explain(Explain request) throws IOException {
+    private ExplainReply explain(Explain request) throws IOException, InterruptedException {
         String from = Objects.requireNonNullElse(request.from(), endpoint.name());
         return new ExplainHandler(node, new LocalNetworks(reload.networks(), JoinPolicy.STATIC))
                 .explain(new Explain(request.target(), from, request.network()));

@@ -30,15 +30,27 @@ public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response
         R handle(Q request) throws IOException;
     }
 
+    /** A {@link Handler} that may wait. It is interrupted when the node stops. */
+    public interface BlockingHandler<Q, R> {
+        R handle(Q request) throws IOException, InterruptedException;
+    }
+
     /** Creates a route for a request that has a single reply. */
-    public static <R, Q extends Request<R>> Route of(Class<Q> type, Handler<Q, R> handler) {
+    public static <R, Q extends Request<R>> Route of(Class<Q> type, BlockingHandler<Q, R> handler) {
         return streaming(type, request -> Response.of(handler.handle(request)));
     }
 
     /** Creates a route for a streaming request, where the handler sends the replies itself. */
-    public static <Q extends Request<?>> Route streaming(Class<Q> type, Handler<Q, Response> handler) {
+    public static <Q extends Request<?>> Route streaming(Class<Q> type, BlockingHandler<Q, Response> handler) {
         Operation operation = RequestCodec.operation(type);
-        return new Route(operation.name(), operation.kind(), json -> handler.handle(RequestCodec.decode(json, type)));
+        return new Route(operation.name(), operation.kind(), json -> {
+            try {
+                return handler.handle(RequestCodec.decode(json, type));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("the node is stopping", e);
+            }
+        });
     }
 
     /**

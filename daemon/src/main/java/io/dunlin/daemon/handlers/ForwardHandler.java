@@ -7,7 +7,6 @@ import io.dunlin.daemon.forward.Forwarding;
 import io.dunlin.daemon.forward.ForwardingSpec;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.Endpoint;
-import io.dunlin.node.EndpointSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import java.io.IOException;
@@ -31,16 +30,12 @@ final class ForwardHandler {
         var spec = ForwardingSpec.parse(request.listen(), request.to(), request.udp());
         String network = networks.resolve(request.network());
         String name = "forward-" + endpointNumber.incrementAndGet();
-        networks.attach(network, EndpointSpec.named(name).sockets(), null);
+        networks.attachTemporary(network, name);
         var failures = new ArrayBlockingQueue<String>(MAX_QUEUED_FAILURES);
         try {
             Endpoint endpoint = networks.findAttached(network, name)
-                    .orElseThrow(() ->
-                            new BadInput("cannot allocate an address for forwarding in network \"" + network + "\": "
-                                    + networks.describeEndpoints(network, name)
-                                            .endpoints()
-                                            .getFirst()
-                                            .waitsFor()));
+                    .orElseThrow(() -> new BadInput("cannot allocate an address for forwarding in network \"" + network
+                            + "\": " + networks.waitsFor(network, name)));
             Forwarding forwarding = NetworkNamespace.ofProgram().call(() -> spec.open(endpoint, failures::offer));
             return client -> serve(client, forwarding, failures, network, name);
         } catch (IOException | RuntimeException e) {

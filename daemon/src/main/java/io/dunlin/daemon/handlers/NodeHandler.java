@@ -97,13 +97,8 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
                         .orElse(address.group()));
     }
 
-    ReloadReply reload(Reload request) throws IOException {
-        try {
-            return ReloadReply.of(request.check() ? configuration.check() : configuration.run());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", e);
-        }
+    ReloadReply reload(Reload request) throws InterruptedException {
+        return ReloadReply.of(request.check() ? configuration.check() : configuration.run());
     }
 
     PoolsReply pools() {

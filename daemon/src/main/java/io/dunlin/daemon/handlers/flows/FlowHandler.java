@@ -19,31 +19,22 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
     /** The time that other nodes have to answer. It is well below the timeouts of commands and of the web UI. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    public FlowsReply list(ListFlows request) throws IOException {
+    public FlowsReply list(ListFlows request) throws IOException, InterruptedException {
         FlowFilter filter = new FlowSelection(request.endpoint(), request.service(), request.verdict()).toFilter();
         FlowReport report = switch (Objects.requireNonNullElse(request.scope(), "node")) {
             case "node" -> node.flows().local();
-            case "cluster" -> collect();
+            case "cluster" -> node.flows().cluster(TIMEOUT);
             case String other -> throw new BadInput("unknown scope \"" + other + "\": expected node or cluster");
         };
         return FlowsReply.of(report, filter);
     }
 
-    public ServiceMapReply map() throws IOException {
+    public ServiceMapReply map() throws IOException, InterruptedException {
         return ServiceMap.of(
-                collect(),
+                node.flows().cluster(TIMEOUT),
                 plane.services(),
                 plane.taskNodes(),
                 node.peers().all().size() + 1,
                 Instant.now());
-    }
-
-    private FlowReport collect() throws IOException {
-        try {
-            return node.flows().cluster(TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", e);
-        }
     }
 }

@@ -4,7 +4,6 @@ import io.dunlin.daemon.api.reply.ExplainReply;
 import io.dunlin.daemon.api.request.NodeRequests.Explain;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.Endpoint;
-import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -29,7 +28,7 @@ public final class ExplainHandler {
         this.networks = networks;
     }
 
-    public ExplainReply explain(Explain request) throws IOException {
+    public ExplainReply explain(Explain request) throws IOException, InterruptedException {
         String target = request.target();
         String from = request.from();
         String network = request.network();
@@ -45,9 +44,6 @@ public final class ExplainHandler {
             return chosen == null ? ExplainReply.of(node.explain(target)) : explainAnonymously(chosen, target);
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", e);
         }
     }
 
@@ -98,15 +94,11 @@ public final class ExplainHandler {
 
     private ExplainReply explainAnonymously(String network, String target) throws IOException, InterruptedException {
         String name = "explain-" + endpointNumber.incrementAndGet();
-        networks.attach(network, EndpointSpec.named(name).sockets(), null);
+        networks.attachTemporary(network, name);
         try {
             Explanation explanation = networks.findAttached(network, name)
                     .orElseThrow(() -> new IOException("cannot attach a temporary endpoint to network \"" + network
-                            + "\", so name a client with --from: "
-                            + networks.describeEndpoints(network, name)
-                                    .endpoints()
-                                    .getFirst()
-                                    .waitsFor()))
+                            + "\", so name a client with --from: " + networks.waitsFor(network, name)))
                     .explain(target);
             ExplainReply reply = ExplainReply.of(explanation);
             // A remedy that names the temporary endpoint, such as a rule for it, would help no real client.

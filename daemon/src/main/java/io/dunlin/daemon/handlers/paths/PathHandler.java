@@ -35,7 +35,7 @@ public record PathHandler(OverlayNode node) {
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
     /** Probes all nodes of the target at the same time, so that the request takes at most one timeout. */
-    public PingReply ping(Ping request) throws IOException {
+    public PingReply ping(Ping request) throws IOException, InterruptedException {
         Duration timeout = timeout(request.timeout(), PING_TIMEOUT);
         PingTarget target = PingTarget.resolve(node, request.target());
         List<Callable<PingReply.Probe>> probes = target.nodes().stream()
@@ -47,8 +47,6 @@ public record PathHandler(OverlayNode node) {
                 results.add(result.get());
             }
             return new PingReply(target.description(), results);
-        } catch (InterruptedException e) {
-            throw stopping(e);
         } catch (ExecutionException e) {
             throw new IOException("cannot ping " + target.description() + ": " + e.getCause(), e);
         }
@@ -68,13 +66,13 @@ public record PathHandler(OverlayNode node) {
                         .orElse(PathReply.NONE)));
     }
 
-    public NetcheckReply netcheck(Netcheck request) throws IOException {
+    public NetcheckReply netcheck(Netcheck request) throws InterruptedException {
         Duration timeout = timeout(request.timeout(), CHECK_TIMEOUT);
         if (node.gossipAddress().isEmpty()) {
             throw new BadInput("node " + node.name()
                     + " does not use gossip, so no member can dial it back: add \"gossip\" to its configuration file");
         }
-        Optional<Reachability> checked = check(timeout);
+        Optional<Reachability> checked = node.paths().check(timeout);
         Reachability reachability = checked.orElseGet(node.paths()::reachability);
         LinkOptions links = node.options().links();
         RelayOptions relay = node.options().relay();
@@ -105,14 +103,6 @@ public record PathHandler(OverlayNode node) {
                         .toList();
     }
 
-    private Optional<Reachability> check(Duration timeout) throws IOException {
-        try {
-            return node.paths().check(timeout);
-        } catch (InterruptedException e) {
-            throw stopping(e);
-        }
-    }
-
     private static @Nullable Boolean hasUdp(Reachability reachability) {
         if (reachability.nat() != Reachability.Nat.UNKNOWN) {
             return reachability.nat() != Reachability.Nat.NO_UDP;
@@ -135,10 +125,5 @@ public record PathHandler(OverlayNode node) {
             throw new BadInput("invalid timeout " + text + ": expected more than 0s and at most 1m");
         }
         return timeout;
-    }
-
-    private static IOException stopping(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new IOException("the node is stopping", cause);
     }
 }

@@ -47,17 +47,13 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
         return all.getFirst();
     }
 
-    /**
-     * Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently.
-     *
-     * @param gateway whether the endpoint uses the node as its gateway to external addresses, or null to inherit the
-     *     network's setting
-     */
-    public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
-        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec, gateway, Map.of()));
+    /** Attaches an in-memory endpoint with sockets for one request. The caller must {@link #detach} it. */
+    public void attachTemporary(String network, String name) throws IOException {
+        EndpointSpec spec = EndpointSpec.named(name).sockets();
+        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec, null, Map.of()));
     }
 
-    /** Like {@link #attach(String, EndpointSpec, Boolean)}, for an endpoint with all of its settings. */
+    /** Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently. */
     public void attach(String network, DesiredNetwork.Endpoint endpoint) throws IOException {
         reconciler.applyCommand(
                 desired -> joinPolicy.joinedNetwork(desired, network).attach(network, endpoint),
@@ -72,6 +68,11 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     /** Returns the endpoint with the given name, or empty if it is not attached at the moment. */
     public Optional<Endpoint> findAttached(String network, String name) {
         return attached(network).filter(each -> each.spec().name().equals(name)).findFirst();
+    }
+
+    /** Returns why an endpoint of the desired state is not attached, or null if it is. */
+    public @Nullable String waitsFor(String network, String name) {
+        return describeEndpoints(network, name).endpoints().getFirst().waitsFor();
     }
 
     /** Describes the network with the given name. If the name is null, describes all networks in creation order. */
