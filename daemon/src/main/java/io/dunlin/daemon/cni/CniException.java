@@ -22,11 +22,6 @@ final class CniException extends Exception {
         this.code = code;
     }
 
-    CniException(int code, String message, Throwable cause) {
-        super(message, cause);
-        this.code = code;
-    }
-
     int code() {
         return code;
     }

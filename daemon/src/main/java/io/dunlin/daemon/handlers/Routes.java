@@ -146,7 +146,7 @@ public final class Routes {
                     rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
             routes.add(Route.of(Explain.class, new ExplainHandler(node, networks)::explain)
                     .rejectingConflicts());
-            routes.add(Route.of(Whois.class, new WhoisHandler(node)::whois));
+            routes.add(Route.of(Whois.class, new WhoisHandler(node, services)::whois));
             var flows = new FlowHandler(node, plane);
             routes.add(Route.of(ListFlows.class, flows::list));
             routes.add(Route.of(GetServiceMap.class, _ -> flows.map()).rejectingConflicts());

@@ -2,6 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.reply.WhoisReply;
 import io.dunlin.daemon.api.request.CallerRequests.Whois;
+import io.dunlin.daemon.handlers.plane.LocalServices;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.overlay.input.BadInput;
@@ -15,14 +16,14 @@ import java.util.stream.Collectors;
  * Handles {@code whois}. A server may send one request for each connection, so no answer takes time proportional to the
  * number of endpoints.
  */
-record WhoisHandler(OverlayNode node) {
+record WhoisHandler(OverlayNode node, LocalServices services) {
     /** Matches {@code IPV4:PORT}, {@code [IPV6]} and {@code [IPV6]:PORT}. */
     private static final Pattern WITH_PORT = Pattern.compile("(?<v4>[\\d.]+):\\d{1,5}|\\[(?<v6>[^]]+)](:\\d{1,5})?");
 
     WhoisReply whois(Whois request) {
         IpAddress address = parse(request.address());
         String name = request.network();
-        List<OverlayNetwork> candidates = name == null ? node.networks() : List.of(named(name));
+        List<OverlayNetwork> candidates = name == null ? node.networks() : List.of(services.network(name));
         List<OverlayNetwork> containing = candidates.stream()
                 .filter(network -> network.spec().subnetOf(address).isPresent())
                 .toList();
@@ -55,15 +56,6 @@ record WhoisHandler(OverlayNode node) {
                 .map(owner -> address + " belongs to " + owner
                         + ", which is a virtual IP or an ingress endpoint, not a workload")
                 .orElse("no endpoint of network " + name + " has the address " + address);
-    }
-
-    private OverlayNetwork named(String name) {
-        List<OverlayNetwork> all = node.networks();
-        return all.stream()
-                .filter(network -> network.spec().name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new BadInput("node " + node.name() + " is not attached to network \"" + name
-                        + "\" (attached: " + (all.isEmpty() ? "none" : names(all)) + ")"));
     }
 
     private static String names(List<OverlayNetwork> networks) {

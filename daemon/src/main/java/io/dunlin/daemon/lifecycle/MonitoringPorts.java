@@ -81,7 +81,7 @@ public final class MonitoringPorts implements AutoCloseable {
                 rules = rules.closeHostPort(address.getPort());
             }
         }
-        return withRules(plan, rules);
+        return plan.options(plan.options().gateway(rules));
     }
 
     /** Like {@link #blockForWorkloads}, for a node that starts before the ports of its configuration are opened. */
@@ -92,20 +92,7 @@ public final class MonitoringPorts implements AutoCloseable {
                 rules = rules.closeHostPort(address.get().port());
             }
         }
-        return withRules(plan, rules);
-    }
-
-    private static NodePlan withRules(NodePlan plan, GatewayRules rules) {
-        return new NodePlan(
-                plan.location(),
-                plan.settings(),
-                plan.node(),
-                plan.options().gateway(rules),
-                plan.control(),
-                plan.associations(),
-                plan.networks(),
-                plan.warnings(),
-                plan.docker());
+        return plan.options(plan.options().gateway(rules));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.overlay.FailureLog;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +34,7 @@ import java.util.stream.Collectors;
 public final class RunningNode implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(RunningNode.class);
 
-    private final Deque<Component> components = new ArrayDeque<>();
+    private final Deque<Closeable> components = new ArrayDeque<>();
     private final OverlayNode node;
     private final ReconcileLoop loop = new ReconcileLoop();
     private final Consumer<String> log;
@@ -52,10 +53,6 @@ public final class RunningNode implements AutoCloseable {
         components.push(plan.associations()::wipe);
         components.push(node::close);
         components.push(loop::close);
-    }
-
-    private interface Component {
-        void close() throws IOException;
     }
 
     /**

@@ -40,16 +40,8 @@ record LocalAddress(IpAddress address, String device) {
      * other address. The choice between IPv4 and IPv6 is made only within one interface, because nothing tells which of
      * two interfaces leads to the other nodes.
      *
+     * @param routed the source address of the route to the swarm, if any, which decides between several candidates
      * @throws BadInput if there is no address, or more than one candidate
-     */
-    static IpAddress toAdvertise(List<LocalAddress> all, boolean prefersIpv4) {
-        return toAdvertise(all, prefersIpv4, Optional.empty());
-    }
-
-    /**
-     * Like {@link #toAdvertise(List, boolean)}, for a joining node.
-     *
-     * @param routed the source address of the route to the swarm, which decides between several candidates
      */
     static IpAddress toAdvertise(List<LocalAddress> all, boolean prefersIpv4, Optional<IpAddress> routed) {
         if (all.isEmpty()) {

@@ -55,17 +55,7 @@ public record SwarmAddresses(
      */
     public static SwarmAddresses choose(
             @Nullable String advertise, @Nullable String listen, @Nullable String dataPath, @Nullable Integer port) {
-        return choose(advertise, listen, dataPath, port, true);
-    }
-
-    /** Like {@link #choose(String, String, String, Integer)}, with the address family to prefer on a dual-stack interface. */
-    public static SwarmAddresses choose(
-            @Nullable String advertise,
-            @Nullable String listen,
-            @Nullable String dataPath,
-            @Nullable Integer port,
-            boolean prefersIpv4) {
-        return choose(advertise, listen, dataPath, port, prefersIpv4, Optional.empty());
+        return choose(advertise, listen, dataPath, port, true, Optional.empty());
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,8 @@ class LocalAddressTest {
         "172.17.0.1@docker0, true, 172.17.0.1"
     })
     void advertisesTheOnlyAddressOfThePreferredFamily(String addresses, boolean prefersIpv4, String expected) {
-        assertThat(LocalAddress.toAdvertise(host(addresses), prefersIpv4)).hasToString(expected);
+        assertThat(LocalAddress.toAdvertise(host(addresses), prefersIpv4, Optional.empty()))
+                .hasToString(expected);
     }
 
     @ParameterizedTest
@@ -41,7 +43,7 @@ class LocalAddressTest {
                 "192.0.2.1@eth0 198.51.100.1@br-lan"
             })
     void asksTheUserToChooseBetweenSeveralCandidates(String addresses) {
-        assertThatThrownBy(() -> LocalAddress.toAdvertise(host(addresses), true))
+        assertThatThrownBy(() -> LocalAddress.toAdvertise(host(addresses), true, Optional.empty()))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContainingAll("--advertise-addr", " (eth0), ");
     }
