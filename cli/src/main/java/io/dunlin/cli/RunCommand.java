@@ -382,13 +382,8 @@ final class RunCommand extends BaseCommand implements Callable<Integer> {
         return plan.control().orElseGet(() -> ControlPath.of(plan.node().name(), System.getenv()));
     }
 
-    /** Reads the configuration file and applies the command-line overrides. */
-    NodePlan plan() {
-        return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config))));
-    }
-
-    /** Like {@link #plan()}, but resolves interface names to addresses with the given function. */
-    private NodePlan plan(Function<String, IpAddress> interfaces) {
+    /** Reads the configuration file and applies the overrides. The function resolves the names of interfaces. */
+    NodePlan plan(Function<String, IpAddress> interfaces) {
         return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.overlay.input.InterfaceAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -328,7 +329,7 @@ class CommandLineTest {
                 """);
         var command = new RunCommand();
         new CommandLine(command).parseArgs("--config", file.toString(), "--dns", "192.0.2.1", "--dns", "[fd00::1]:54");
-        UpstreamConfig upstream = command.plan().node().names().upstream();
+        UpstreamConfig upstream = command.plan(InterfaceAddress::require).node().names().upstream();
         assertThat(upstream)
                 .isEqualTo(UpstreamConfig.of(List.of())
                         .servers(List.of(new InetSocketAddress("192.0.2.1", 53), new InetSocketAddress("fd00::1", 54)))

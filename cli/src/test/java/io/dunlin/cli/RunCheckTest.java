@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.RelayOptions;
+import io.dunlin.overlay.input.InterfaceAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -163,9 +164,9 @@ class RunCheckTest {
         new CommandLine(run)
                 .parseArgs("--config=" + file, "--relay=true", "--relay-max-rate=8kbit", "--tls-listen=8443");
 
-        assertThat(run.plan().options().relay())
+        assertThat(run.plan(InterfaceAddress::require).options().relay())
                 .isEqualTo(RelayOptions.DEFAULT.maxPairs(7).bytesPerSecond(1000));
-        assertThat(run.plan().options().links())
+        assertThat(run.plan(InterfaceAddress::require).options().links())
                 .isEqualTo(LinkOptions.DEFAULT.tlsListen("0.0.0.0:8443").noProxy());
     }
 }

@@ -80,7 +80,7 @@ final class ServiceCheck {
 
     /** Checks that ten sequential requests are distributed round-robin. */
     void checkRoundRobin(List<Topology.Workload> backends, DemoReport report) throws IOException {
-        await(backends.size() + " healthy backends", service -> healthy(service) == backends.size());
+        await(backends.size() + " healthy backends", service -> ServiceText.healthy(service) == backends.size());
         var answers = new ArrayList<String>();
         for (int i = 0; i < REQUESTS; i++) {
             answers.add(request(REQUEST_TIMEOUT).answer());
@@ -158,7 +158,7 @@ final class ServiceCheck {
     void checkRecovery(Topology.Workload returned, List<Topology.Workload> backends, DemoReport report)
             throws IOException {
         long began = System.nanoTime();
-        await(returned.name() + " to become healthy", service -> healthy(service) == backends.size());
+        await(returned.name() + " to become healthy", service -> ServiceText.healthy(service) == backends.size());
         long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
         var answers = new ArrayList<String>();
         for (int i = 0; i < backends.size(); i++) {
@@ -235,12 +235,6 @@ final class ServiceCheck {
                     .services()
                     .getFirst();
         }
-    }
-
-    private static long healthy(ServicesReply.Service service) {
-        return service.backends().stream()
-                .filter(backend -> backend.state().equals("healthy"))
-                .count();
     }
 
     private static long lost(List<Request> requests) {

@@ -37,7 +37,7 @@ public final class PathText {
     public static String summary(ReachabilityReply node) {
         return node.state()
                 + (node.observedAddress() == null ? "" : ", seen as " + node.observedAddress())
-                + (node.state().equals("outbound-only") ? ", home nodes: " + list(node.homes()) : "");
+                + (node.state().equals("outbound-only") ? ", home nodes: " + SwarmText.listOrNone(node.homes()) : "");
     }
 
     /** Returns the report of {@code netcheck}. */
@@ -53,7 +53,7 @@ public final class PathText {
         }
         add(lines, "observed address", Objects.requireNonNullElse(node.observedAddress(), "unknown"));
         if (!node.mappedAddresses().isEmpty()) {
-            add(lines, "data path seen as", list(node.mappedAddresses()));
+            add(lines, "data path seen as", SwarmText.listOrNone(node.mappedAddresses()));
         }
         boolean isOutboundOnly = node.state().equals("outbound-only");
         if (isOutboundOnly
@@ -62,7 +62,7 @@ public final class PathText {
         }
         add(lines, "UDP", check.udp() == null ? "unknown" : check.udp() ? "works" : "blocked");
         if (isOutboundOnly) {
-            add(lines, "home nodes", list(node.homes()));
+            add(lines, "home nodes", SwarmText.listOrNone(node.homes()));
         }
         addLinks(lines, node.links());
         add(lines, "TLS port", Objects.requireNonNullElse(check.tlsListen(), "none"));
@@ -118,9 +118,5 @@ public final class PathText {
                 ? megabits.stripTrailingZeros().toPlainString() + " Mbit/s"
                 : gigabits.stripTrailingZeros().toPlainString() + " Gbit/s";
         return relay.enabled() ? "on, for up to " + relay.maxPairs() + " pairs and " + rate : "off";
-    }
-
-    private static String list(List<String> items) {
-        return items.isEmpty() ? "none" : String.join(", ", items);
     }
 }

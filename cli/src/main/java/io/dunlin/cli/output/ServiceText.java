@@ -137,7 +137,8 @@ public final class ServiceText {
                         : "");
     }
 
-    private static long healthy(ServicesReply.Service service) {
+    /** Returns the number of healthy backends. */
+    public static long healthy(ServicesReply.Service service) {
         return service.backends().stream()
                 .filter(backend -> backend.state().equals("healthy"))
                 .count();

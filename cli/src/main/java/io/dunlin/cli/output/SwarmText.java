@@ -117,7 +117,7 @@ public final class SwarmText {
                         .toList();
     }
 
-    private static String listOrNone(List<String> values) {
+    static String listOrNone(List<String> values) {
         return values.isEmpty() ? "none" : String.join(", ", values);
     }
 
