@@ -150,17 +150,9 @@ final class ContainerRestorer {
         if (id.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            long pid = engine.container(id.get(), INSPECT_TIMEOUT).pid();
-            return pid == 0
-                    ? Optional.empty()
-                    : Optional.of(Containers.spec(joined).pid(pid));
-        } catch (EngineException e) {
-            if (e.isUnknown()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return EngineException.ifKnown(() -> engine.container(id.get(), INSPECT_TIMEOUT))
+                .filter(container -> container.pid() != 0)
+                .map(container -> Containers.spec(joined).pid(container.pid()));
     }
 
     /** Stops reattaching containers. Endpoints that are already attached are closed with the node. */

@@ -42,7 +42,7 @@ public record Engine(EngineClient client) {
      * @return the network, or empty if it does not exist
      */
     public Optional<Network> network(String id) throws IOException {
-        try {
+        return EngineException.ifKnown(() -> {
             JsonNode network = client.get("/networks/" + id, QUERY_TIMEOUT);
             var attached = new HashMap<String, Attached>();
             for (Map.Entry<String, JsonNode> each : network.path("Containers").properties()) {
@@ -51,13 +51,8 @@ public record Engine(EngineClient client) {
                         each.getValue().path("EndpointID").asText(),
                         new Attached(each.getValue().path("Name").asText(), container));
             }
-            return Optional.of(new Network(network.path("Name").asText(), attached));
-        } catch (EngineException e) {
-            if (e.isUnknown()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+            return new Network(network.path("Name").asText(), attached);
+        });
     }
 
     /** Returns whether a running container was created with {@code --dns}. */

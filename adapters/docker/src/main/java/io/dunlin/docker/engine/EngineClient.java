@@ -71,9 +71,9 @@ public record EngineClient(Path socket) {
         }
     }
 
-    /** Sends a DELETE request. */
-    public void delete(String path, Duration limit) throws IOException {
-        var _ = request("DELETE", path, null, limit);
+    /** Sends a DELETE request and returns the JSON response. */
+    public JsonNode delete(String path, Duration limit) throws IOException {
+        return request("DELETE", path, null, limit);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.dunlin.docker.engine;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Thrown when the Docker daemon responds to a request with an error status. */
 public final class EngineException extends IOException {
@@ -30,5 +31,23 @@ public final class EngineException extends IOException {
     /** Returns whether the requested object does not exist (HTTP 404). */
     public boolean isUnknown() {
         return status == NOT_FOUND;
+    }
+
+    /** Sends a request, and returns empty if the engine does not know the object. */
+    public static <T> Optional<T> ifKnown(Request<T> request) throws IOException {
+        try {
+            return Optional.of(request.send());
+        } catch (EngineException e) {
+            if (e.isUnknown()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** A request to the engine. */
+    @FunctionalInterface
+    public interface Request<T> {
+        T send() throws IOException;
     }
 }

@@ -147,13 +147,7 @@ public record StandIns(EngineClient client) {
                 .objectNode()
                 .put("Container", container)
                 .put("Force", true);
-        try {
-            var _ = client.post("/networks/" + id + "/disconnect", request, TIMEOUT);
-        } catch (EngineException e) {
-            if (!e.isUnknown()) {
-                throw e;
-            }
-        }
+        var _ = EngineException.ifKnown(() -> client.post("/networks/" + id + "/disconnect", request, TIMEOUT));
     }
 
     /**
@@ -162,12 +156,6 @@ public record StandIns(EngineClient client) {
      * @throws EngineException if a running container is attached to it
      */
     public void delete(String id) throws IOException {
-        try {
-            client.delete("/networks/" + id, TIMEOUT);
-        } catch (EngineException e) {
-            if (!e.isUnknown()) {
-                throw e;
-            }
-        }
+        var _ = EngineException.ifKnown(() -> client.delete("/networks/" + id, TIMEOUT));
     }
 }

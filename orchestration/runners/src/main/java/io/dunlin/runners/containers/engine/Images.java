@@ -52,7 +52,7 @@ public record Images(TaskEngine engine) {
 
     private Optional<JsonNode> inspect(String api, String image) throws IOException {
         String path = api + "/images/" + encoded(image).replace("%2F", "/") + "/json";
-        return TaskEngine.ifKnown(() -> engine.client().get(path, REQUEST_TIMEOUT));
+        return EngineException.ifKnown(() -> engine.client().get(path, REQUEST_TIMEOUT));
     }
 
     private void pull(String image, Optional<RegistryCredentials> stored) throws IOException {
@@ -137,9 +137,7 @@ public record Images(TaskEngine engine) {
     }
 
     private static List<String> strings(JsonNode array) {
-        var strings = new ArrayList<String>();
-        array.forEach(each -> strings.add(each.asText()));
-        return strings;
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     private static Duration nanos(JsonNode number) {

@@ -1,5 +1,7 @@
 package io.dunlin.runners.containers.engine;
 
+import static io.dunlin.docker.engine.EngineException.ifKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -237,28 +239,11 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
 
     private void delete(String path) throws IOException {
         try {
-            client.delete(path, REQUEST_TIMEOUT);
+            var _ = client.delete(path, REQUEST_TIMEOUT);
         } catch (EngineException e) {
             if (!e.isUnknown() && !e.isConflict()) { // A conflict means that the removal is already in progress.
                 throw e;
             }
-        }
-    }
-
-    @FunctionalInterface
-    interface Request<T> {
-        T send() throws IOException;
-    }
-
-    /** Sends a request, and returns empty if the engine does not know the object. */
-    static <T> Optional<T> ifKnown(Request<T> request) throws IOException {
-        try {
-            return Optional.of(request.send());
-        } catch (EngineException e) {
-            if (e.isUnknown()) {
-                return Optional.empty();
-            }
-            throw e;
         }
     }
 }
