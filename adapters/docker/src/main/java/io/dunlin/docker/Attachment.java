@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
-import java.util.stream.StreamSupport;
 
 /**
  * A container's attachment to one network. Successive Docker plugin calls populate it: first the addresses, then the
@@ -112,8 +111,6 @@ record Attachment(
     }
 
     private static List<String> strings(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false)
-                .map(JsonNode::asText)
-                .toList();
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 }

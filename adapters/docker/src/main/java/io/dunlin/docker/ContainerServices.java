@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Manages the services that have this host's containers as backends. A container gets one service for each Docker or
@@ -121,13 +122,9 @@ final class ContainerServices {
         }
     }
 
-    private interface PortFilter {
-        boolean shouldClose(PortMapping port);
-    }
-
-    private static void close(Serving container, PortFilter filter) throws IOException {
+    private static void close(Serving container, Predicate<PortMapping> shouldClose) throws IOException {
         for (PortMapping port : List.copyOf(container.ports().keySet())) {
-            if (filter.shouldClose(port)) {
+            if (shouldClose.test(port)) {
                 OpenPort open = container.ports().remove(port);
                 if (open != null) {
                     open.close();

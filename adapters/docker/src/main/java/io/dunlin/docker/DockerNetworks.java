@@ -76,6 +76,10 @@ final class DockerNetworks {
             state.removeNetwork(network.id());
             throw e;
         }
+        joinInBackground(network);
+    }
+
+    private void joinInBackground(DockerNetwork network) {
         BlockingThreads.builder().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network)));
     }
 
@@ -140,10 +144,7 @@ final class DockerNetworks {
 
     /** Rejoins the networks that existed before the node started. Does not block. */
     void restore() {
-        state.networks()
-                .forEach(network -> BlockingThreads.builder()
-                        .name("docker-network")
-                        .start(RestartingLoop.of(() -> keepJoined(network))));
+        state.networks().forEach(this::joinInBackground);
     }
 
     /** Keeps a network from being reported as idle until {@link #endReservation} is called. */

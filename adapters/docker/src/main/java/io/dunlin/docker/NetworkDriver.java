@@ -33,40 +33,27 @@ final class NetworkDriver {
     Optional<ObjectNode> handle(String call, JsonNode request) throws IOException {
         String network = request.path("NetworkID").asText();
         String endpoint = request.path("EndpointID").asText();
-        return switch (call) {
-            case "GetCapabilities" -> Optional.of(object().put("Scope", "local").put("ConnectivityScope", "global"));
-            case "CreateNetwork" -> {
-                create(network, request);
-                yield Optional.of(object());
-            }
-            case "DeleteNetwork" -> {
-                networks.delete(network);
-                yield Optional.of(object());
-            }
-            case "CreateEndpoint" -> Optional.of(createEndpoint(network, endpoint, request.path("Interface")));
-            case "DeleteEndpoint" -> {
-                attachments.delete(endpoint);
-                yield Optional.of(object());
-            }
-            case "EndpointOperInfo" -> Optional.of(object().set("Value", object()));
+        ObjectNode response = object();
+        switch (call) {
+            case "GetCapabilities" -> response.put("Scope", "local").put("ConnectivityScope", "global");
+            case "CreateNetwork" -> create(network, request);
+            case "DeleteNetwork" -> networks.delete(network);
+            case "CreateEndpoint" -> response = createEndpoint(network, endpoint, request.path("Interface"));
+            case "DeleteEndpoint" -> attachments.delete(endpoint);
+            case "EndpointOperInfo" -> response.putObject("Value");
             case "Join" ->
-                Optional.of(join(network, endpoint, request.path("SandboxKey").asText()));
-            case "Leave" -> {
-                attachments.leave(endpoint);
-                yield Optional.of(object());
-            }
-            case "ProgramExternalConnectivity" -> {
+                response = join(network, endpoint, request.path("SandboxKey").asText());
+            case "Leave" -> attachments.leave(endpoint);
+            case "ProgramExternalConnectivity" ->
                 attachments.publish(
                         endpoint, PortMapping.all(request.path("Options").path(PORTS)));
-                yield Optional.of(object());
+            case "RevokeExternalConnectivity" -> attachments.unpublish(endpoint);
+            case "DiscoverNew", "DiscoverDelete" -> {}
+            default -> {
+                return Optional.empty();
             }
-            case "RevokeExternalConnectivity" -> {
-                attachments.unpublish(endpoint);
-                yield Optional.of(object());
-            }
-            case "DiscoverNew", "DiscoverDelete" -> Optional.of(object());
-            default -> Optional.empty();
-        };
+        }
+        return Optional.of(response);
     }
 
     private static ObjectNode object() {
