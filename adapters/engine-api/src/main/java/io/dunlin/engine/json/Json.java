@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.swarm.Revision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -44,6 +45,14 @@ public final class Json {
         ObjectNode object = object();
         new TreeMap<>(entries).forEach(object::put);
         return object;
+    }
+
+    /** Returns the fields with which every swarm object begins. */
+    public static ObjectNode header(String id, Revision revision) {
+        ObjectNode object = object().put("ID", id);
+        object.putObject("Version").put("Index", revision.index());
+        return object.put("CreatedAt", DockerTime.format(revision.created()))
+                .put("UpdatedAt", DockerTime.format(revision.updated()));
     }
 
     /** Returns a new, empty array. */

@@ -108,12 +108,6 @@ public final class JsonFields {
         }
     }
 
-    /** Returns a field of any type, and marks everything in it as read. */
-    public Optional<JsonNode> raw(String name) {
-        ignore(name);
-        return Optional.ofNullable(take(name, "a value", _ -> true));
-    }
-
     /** Returns a string, or "" if the field is absent. */
     public String string(String name) {
         JsonNode value = take(name, "a string", JsonNode::isTextual);

@@ -43,10 +43,7 @@ public final class NetworkJson {
 
     /** Returns the value of {@code NetworksAttachments[].Network} in a task. */
     public static ObjectNode forTask(SwarmNetwork network) {
-        ObjectNode json = Json.object().put("ID", network.id());
-        json.putObject("Version").put("Index", network.revision().index());
-        json.put("CreatedAt", DockerTime.format(network.revision().created()))
-                .put("UpdatedAt", DockerTime.format(network.revision().updated()));
+        ObjectNode json = Json.header(network.id(), network.revision());
         ObjectNode spec = json.putObject("Spec").put("Name", network.name());
         spec.set("Labels", Json.object(DriverOptions.labels(network)));
         spec.putObject("DriverConfiguration").put("Name", DRIVER);

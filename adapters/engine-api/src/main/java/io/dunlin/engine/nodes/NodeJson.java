@@ -14,7 +14,7 @@ final class NodeJson {
     private NodeJson() {}
 
     static ObjectNode of(SwarmMember member, TlsInfo tls) {
-        ObjectNode node = SwarmJson.header(member.id(), member.revision());
+        ObjectNode node = Json.header(member.id(), member.revision());
         ObjectNode spec = node.putObject("Spec");
         if (!member.name().equals(member.hostname())) {
             spec.put("Name", member.name());

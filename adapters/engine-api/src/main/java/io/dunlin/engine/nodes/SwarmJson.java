@@ -1,11 +1,9 @@
 package io.dunlin.engine.nodes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
 import io.dunlin.ipam.AddressPool;
 import io.dunlin.swarm.ClusterSettings;
-import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.Swarm;
 import java.io.IOException;
 import java.util.List;
@@ -16,7 +14,7 @@ public final class SwarmJson {
 
     /** Returns the description that {@code /info} and {@code /swarm} share. It has no join tokens. */
     public static ObjectNode of(Swarm swarm, ClusterSettings settings) throws IOException {
-        ObjectNode cluster = header(swarm.id(), swarm.revision());
+        ObjectNode cluster = Json.header(swarm.id(), swarm.revision());
         cluster.set("Spec", SwarmSpec.render(settings));
         cluster.set("TLSInfo", new TlsInfo(settings).ofSwarm());
         cluster.put("RootRotationInProgress", settings.isRotatingRoot());
@@ -31,13 +29,5 @@ public final class SwarmJson {
         }
         cluster.put("SubnetSize", pools.isEmpty() ? 0 : pools.getFirst().subnetPrefix());
         return cluster.put("DataPathPort", settings.dataPathPort());
-    }
-
-    /** Returns the fields with which every swarm object begins. */
-    static ObjectNode header(String id, Revision revision) {
-        ObjectNode object = Json.object().put("ID", id);
-        object.putObject("Version").put("Index", revision.index());
-        return object.put("CreatedAt", DockerTime.format(revision.created()))
-                .put("UpdatedAt", DockerTime.format(revision.updated()));
     }
 }

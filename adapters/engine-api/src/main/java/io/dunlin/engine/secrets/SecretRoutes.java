@@ -8,7 +8,6 @@ import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
-import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
 import io.dunlin.engine.json.UnknownFields;
@@ -71,10 +70,7 @@ public final class SecretRoutes {
 
     /** Renders an item, unless it has just been removed. */
     private Optional<ObjectNode> render(Swarm swarm, Item item) throws IOException {
-        ObjectNode json = Json.object().put("ID", item.id());
-        json.putObject("Version").put("Index", item.revision().index());
-        json.put("CreatedAt", DockerTime.format(item.revision().created()))
-                .put("UpdatedAt", DockerTime.format(item.revision().updated()));
+        ObjectNode json = Json.header(item.id(), item.revision());
         ObjectNode spec = json.putObject("Spec").put("Name", item.name());
         spec.set("Labels", Json.object(item.labels()));
         try {

@@ -24,10 +24,7 @@ final class ServiceJson {
 
     static ObjectNode render(SwarmService service, SpecWriter writer, boolean insertsDefaults) {
         Revision revision = service.revision();
-        ObjectNode json = Json.object().put("ID", service.id());
-        json.putObject("Version").put("Index", revision.index());
-        json.put("CreatedAt", DockerTime.format(revision.created()));
-        json.put("UpdatedAt", DockerTime.format(revision.updated()));
+        ObjectNode json = Json.header(service.id(), service.revision());
         ServiceDefinition definition = service.definition();
         ObjectNode spec = insertsDefaults ? writer.specWithDefaults(definition) : writer.spec(definition);
         json.set("Spec", spec);

@@ -43,10 +43,7 @@ final class TaskJson {
         List<PublishedPort> ports = service.map(SwarmService::published).orElse(List.of());
         TaskStatus status = inventory.status(task);
 
-        ObjectNode json = Json.object().put("ID", task.id());
-        json.putObject("Version").put("Index", task.revision().index());
-        json.put("CreatedAt", DockerTime.format(task.revision().created()));
-        json.put("UpdatedAt", DockerTime.format(task.revision().updated()));
+        ObjectNode json = Json.header(task.id(), task.revision());
         json.putObject("Labels");
         json.set("Spec", spec(task, service));
         json.put("ServiceID", task.serviceId());
