@@ -1,6 +1,7 @@
 package io.dunlin.nio.async;
 
 import io.dunlin.nio.async.Completion.ToFuture;
+import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.SocketOption;
@@ -91,7 +92,7 @@ final class OverlayConnection extends AsynchronousSocketChannel {
             completion.finish(null, new ClosedChannelException());
             return;
         }
-        Networks.check(remote);
+        Addresses.checked(remote, null);
         if (isConnected) {
             throw new AlreadyConnectedException();
         }

@@ -1,6 +1,7 @@
 package io.dunlin.nio.async;
 
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -72,7 +73,7 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
 
     @Override
     public AsynchronousServerSocketChannel bind(@Nullable SocketAddress local, int backlog) throws IOException {
-        InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
+        InetSocketAddress address = local == null ? new InetSocketAddress(0) : Addresses.checked(local, null);
         Routing routing = group.networks().routing();
         Routing.Side side = routing.listenerSide(address);
         synchronized (lock) {

@@ -1,6 +1,7 @@
 package io.dunlin.nio.async;
 
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -64,7 +65,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             if (requested != null) {
                 throw new AlreadyBoundException();
             }
-            InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
+            InetSocketAddress address = local == null ? new InetSocketAddress(0) : Addresses.checked(local, null);
             // A client that lets the system choose its port must not fail because of the overlay.
             boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
             if ((isAnyLocal && routing.hasHost()) || routing.listenerSide(address) != Routing.Side.OVERLAY) {
@@ -130,7 +131,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             if (hasChosen || !isOpen()) {
                 return;
             }
-            InetSocketAddress destination = Networks.check(remote);
+            InetSocketAddress destination = Addresses.checked(remote, null);
             boolean isOnOverlay = routing.connectsOnOverlay(destination);
             hasChosen = true;
             try {

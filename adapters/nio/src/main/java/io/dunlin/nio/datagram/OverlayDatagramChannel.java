@@ -5,12 +5,12 @@ import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
+import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.net.DatagramSocket;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -29,8 +29,6 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.MembershipKey;
 import java.nio.channels.NotYetConnectedException;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.UnresolvedAddressException;
-import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.Set;
@@ -127,16 +125,7 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
     }
 
     private InetSocketAddress check(SocketAddress address) {
-        if (!(Objects.requireNonNull(address) instanceof InetSocketAddress inet)) {
-            throw new UnsupportedAddressTypeException();
-        }
-        if (inet.isUnresolved()) {
-            throw new UnresolvedAddressException();
-        }
-        if (isIpv4Only && !(inet.getAddress() instanceof Inet4Address)) {
-            throw new UnsupportedAddressTypeException();
-        }
-        return inet;
+        return Addresses.checked(address, isIpv4Only ? StandardProtocolFamily.INET : null);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the addresses that are passed to a channel. A null family stands for the JDK's default. */
-final class Addresses {
+public final class Addresses {
     private Addresses() {}
 
     static void requireInternet(@Nullable ProtocolFamily family) {
@@ -43,7 +43,8 @@ final class Addresses {
         return new InetSocketAddress(IpAddress.parse(loopback).toInetAddress(), remote.getPort());
     }
 
-    private static InetSocketAddress checked(SocketAddress address, @Nullable ProtocolFamily family) {
+    /** Returns a resolved IP address of the family. For any other address, throws what the JDK's channels do. */
+    public static InetSocketAddress checked(SocketAddress address, @Nullable ProtocolFamily family) {
         if (!(Objects.requireNonNull(address) instanceof InetSocketAddress internet)) {
             throw new UnsupportedAddressTypeException();
         }
