@@ -3,6 +3,7 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -86,58 +87,35 @@ public final class FlowTable {
 
     /** Returns the total number of flows, including those that are not yet established. */
     public int size() {
-        int size = 0;
-        for (FlowShard shard : shards) {
-            shard.lock();
-            try {
-                size += shard.size();
-            } finally {
-                shard.unlock();
-            }
-        }
-        return size;
+        return (int) sum(FlowShard::size);
     }
 
     /** Returns the number of established flows, which have seen traffic in both directions. */
     public int settled() {
-        int settled = 0;
-        for (FlowShard shard : shards) {
-            shard.lock();
-            try {
-                settled += shard.established();
-            } finally {
-                shard.unlock();
-            }
-        }
-        return settled;
+        return (int) sum(FlowShard::established);
     }
 
     /** Returns the number of half-open or unreplied flows that were evicted because the table was full. */
     public long evictedOpening() {
-        long evicted = 0;
-        for (FlowShard shard : shards) {
-            shard.lock();
-            try {
-                evicted += shard.evictedOpening();
-            } finally {
-                shard.unlock();
-            }
-        }
-        return evicted;
+        return sum(FlowShard::evictedOpening);
     }
 
     /** Returns the number of established flows that were evicted because the table was full. */
     public long evictedSettled() {
-        long evicted = 0;
+        return sum(FlowShard::evictedEstablished);
+    }
+
+    private long sum(ToLongFunction<FlowShard> count) {
+        long sum = 0;
         for (FlowShard shard : shards) {
             shard.lock();
             try {
-                evicted += shard.evictedEstablished();
+                sum += count.applyAsLong(shard);
             } finally {
                 shard.unlock();
             }
         }
-        return evicted;
+        return sum;
     }
 
     /** Returns how often an allocation failed while growing the table or adding a flow. */
