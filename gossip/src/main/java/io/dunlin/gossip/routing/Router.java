@@ -203,12 +203,6 @@ public final class Router implements Routing, Transport, ProtocolHooks {
     }
 
     @Override
-    public boolean relays(String member) {
-        Peer peer = directory.named(member);
-        return peer != null && peer.relays();
-    }
-
-    @Override
     public List<Link> links() {
         return context.links().current();
     }

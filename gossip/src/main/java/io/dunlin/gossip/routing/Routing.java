@@ -21,9 +21,6 @@ public interface Routing {
     /** Returns whether a member accepts links and forwards gossip. Released nodes and memberlist agents do not. */
     boolean supports(String member);
 
-    /** Returns whether a member announces that it relays data packets. */
-    boolean relays(String member);
-
     /** Returns the links that may carry packets, at most one for each peer. */
     List<Link> links();
 

@@ -11,9 +11,6 @@ import java.util.regex.Pattern;
 
 /** The time formats of the Engine API. */
 public final class DockerTime {
-    /** Go's zero time, which Docker writes where a time is unknown. */
-    public static final String ZERO = "0001-01-01T00:00:00Z";
-
     private static final DateTimeFormatter SHORTEST = rfc3339(0);
     private static final DateTimeFormatter FIXED = rfc3339(9);
     private static final Pattern UNIX = Pattern.compile("(-?[0-9]{1,12})(?:\\.([0-9]{1,9}))?");

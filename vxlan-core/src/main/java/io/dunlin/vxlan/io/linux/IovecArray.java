@@ -9,9 +9,6 @@ import io.dunlin.vxlan.wire.Memory;
  * </pre>
  */
 final class IovecArray {
-    /** The maximum number of iovecs per system call (UIO_MAXIOV). */
-    static final int MAX_PER_CALL = 1024;
-
     private static final int SIZE = 16;
     private static final int BASE = 0;
     private static final int BYTES = 8;
