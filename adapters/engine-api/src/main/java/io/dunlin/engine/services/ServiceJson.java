@@ -5,17 +5,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
+import io.dunlin.engine.networks.NetworkJson;
 import io.dunlin.engine.spec.SpecWriter;
 import io.dunlin.engine.spec.fields.References;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.ServiceDefinition;
-import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.UpdateStatus;
-import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Instant;
 
 /** Renders Docker's {@code Service} object. */
@@ -83,17 +81,9 @@ final class ServiceJson {
                             .vips()
                             .forEach(vip -> vips.addObject()
                                     .put("NetworkID", network.id())
-                                    .put("Addr", vip + "/" + prefix(network, vip))));
+                                    .put("Addr", NetworkJson.withPrefix(network, vip))));
         }
         return vips;
-    }
-
-    private static int prefix(SwarmNetwork network, IpAddress address) {
-        return network.subnets().stream()
-                .filter(subnet -> subnet.contains(address))
-                .map(Cidr::prefix)
-                .findFirst()
-                .orElse(address.bits());
     }
 
     private static ObjectNode update(UpdateStatus update) {
