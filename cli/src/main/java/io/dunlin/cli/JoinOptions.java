@@ -118,7 +118,8 @@ final class JoinOptions {
                     .orElseThrow(() ->
                             new BadInput("--data-path-addr: interface " + dataPath + " has no address on this host"));
         }
-        return BadInput.validated("--data-path-addr: ", () -> IpAddress.parse(dataPath));
+        String literal = dataPath;
+        return BadInput.validated("--data-path-addr: ", () -> IpAddress.parse(literal));
     }
 
     private static IpAddress sourceAddress(HostPort member) {

@@ -73,7 +73,7 @@ public interface Routing {
         /** Called with each new result. A join that waits for the check proceeds after this method has returned. */
         default void reachabilityChanged(Reachability reachability) {}
 
-        /** Called when the result of {@link #homesOf}, {@link #supports} or {@link #relays} changes for any member. */
+        /** Called when {@link #homesOf} or {@link #supports} changes for any member, or whether it relays packets. */
         default void homesChanged() {}
 
         /**
