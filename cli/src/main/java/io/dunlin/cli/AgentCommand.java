@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "  java -javaagent:$(overlay-node agent --path)=name=web,private,key-file=cluster.key -jar web.jar",
             "  java -javaagent:$(overlay-node agent --path)=name=api,private,key-file=cluster.key,join=host1 -jar api.jar"
         })
-final class AgentCommand extends BaseCommand implements Runnable {
+final class AgentCommand extends ConsoleCommand implements Runnable {
     @Option(names = "--path", description = "Print only the path of the agent's jar.")
     private boolean pathOnly;
 

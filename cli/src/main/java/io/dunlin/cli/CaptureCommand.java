@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "  overlay-node capture --endpoint web -w - | wireshark -k -i -",
             "  overlay-node capture --count 20 -w - | tcpdump -n -r -"
         })
-final class CaptureCommand extends BaseCommand implements Callable<Integer> {
+final class CaptureCommand extends ConsoleCommand implements Callable<Integer> {
     /** How long Ctrl-C waits for the buffered packets to be written. */
     private static final long DRAIN_SECONDS = 5;
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The base class of commands that send a request to a running node and print the reply as text or JSON. */
-abstract class ClientCommand extends BaseCommand implements Callable<Integer> {
+abstract class ClientCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
  * A command that only groups subcommands. Running it without a subcommand is a usage error, whose message lists the
  * subcommands.
  */
-abstract class CommandGroup extends BaseCommand implements Runnable {
+abstract class CommandGroup extends ConsoleCommand implements Runnable {
     @Override
     public final void run() {
         var names = new ArrayList<String>(spec().subcommands().keySet());

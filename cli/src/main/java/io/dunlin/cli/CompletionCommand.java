@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node completion fish > ~/.config/fish/completions/overlay-node.fish",
             "  source <(overlay-node completion bash)    # this shell only; also works in zsh"
         })
-final class CompletionCommand extends BaseCommand implements Runnable {
+final class CompletionCommand extends ConsoleCommand implements Runnable {
     @Parameters(paramLabel = "bash|zsh|fish", description = "The shell to generate the script for.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String shell;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  printf 'GET / HTTP/1.0\\r\\n\\r\\n' | overlay-node connect web:80",
             "  ssh -o ProxyCommand='overlay-node connect %%h:%%p' user@build"
         })
-final class ConnectCommand extends BaseCommand implements Callable<Integer> {
+final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
     /** How long to wait for an error message from the node after a connection has closed without data. */
     private static final long ERROR_TIMEOUT_SECONDS = 1;
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
                     + " is checked and kept. A swarm needs no key file."
         },
         footer = {"  overlay-node keys create cluster.key", "  scp -p cluster.key host2:"})
-final class CreateKeyCommand extends BaseCommand implements Runnable {
+final class CreateKeyCommand extends ConsoleCommand implements Runnable {
     private static final int KEY_BYTES = 32;
 
     @Parameters(paramLabel = "FILE", description = "The file to create.")

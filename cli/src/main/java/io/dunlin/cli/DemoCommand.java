@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "  overlay-node demo --keep    # keep the swarm running",
             "  overlay-node demo --json results.json --megabytes 1000"
         })
-final class DemoCommand extends BaseCommand implements Callable<Integer> {
+final class DemoCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int MAX_MEGABYTES = 10_000;
 
     @Option(

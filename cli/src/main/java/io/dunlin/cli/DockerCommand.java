@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The base class of commands that Docker's CLI carries out, against the node's Engine API socket. */
-abstract class DockerCommand extends BaseCommand implements Callable<Integer> {
+abstract class DockerCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 

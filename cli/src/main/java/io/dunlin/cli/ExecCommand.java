@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node exec --network backend -- curl http://web/",
             "  overlay-node exec --network backend --gateway -- bash"
         })
-final class ExecCommand extends BaseCommand implements Callable<Integer> {
+final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
     @Mixin

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
  * The base class of commands that forward local connections to an overlay network through a node. They run until
  * interrupted with Ctrl-C.
  */
-abstract class ForwardingCommand extends BaseCommand {
+abstract class ForwardingCommand extends ConsoleCommand {
     @Mixin
     private ForwardingOptions forwarding = new ForwardingOptions();
 

@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
             "  stats                       print counters, and rejected messages by reason",
             "  leave                       leave the cluster and exit"
         })
-final class GossipCommand extends BaseCommand implements Callable<Integer> {
+final class GossipCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--name",
             required = true,

@@ -11,7 +11,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "help",
         description = "Show help for a command.",
         footer = {"  overlay-node help run", "  overlay-node help service create"})
-final class HelpCommand extends BaseCommand implements Runnable {
+final class HelpCommand extends ConsoleCommand implements Runnable {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",

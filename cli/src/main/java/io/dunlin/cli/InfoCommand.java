@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
             "  sudo overlay-node info",
             "  overlay-node info --format json | jq .interfaces"
         })
-final class InfoCommand extends BaseCommand implements Callable<Integer> {
+final class InfoCommand extends ConsoleCommand implements Callable<Integer> {
     private static final Path TUN = Path.of("/dev/net/tun");
 
     /** The bit numbers of capabilities in CapEff, from linux/capability.h. */

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "  overlay-node ipam plan --default-addr-pool 10.20.0.0/16 --default-addr-pool 10.30.0.0/16 --default-addr-pool-mask-length 26 --take 5",
             "  overlay-node ipam plan --default-addr-pool fd00::/8 --exclude fd00:0:0:1::/64 --take 3 --json | jq .subnets"
         })
-final class IpamPlanCommand extends BaseCommand implements Callable<Integer> {
+final class IpamPlanCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int MAX_TAKE = 1_000_000;
 
     @Mixin

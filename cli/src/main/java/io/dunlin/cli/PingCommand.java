@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node ping web                     # the nodes of a service's backends",
             "  overlay-node ping --until-direct laptop   # wait for hole punching"
         })
-final class PingCommand extends BaseCommand implements Callable<Integer> {
+final class PingCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int DEFAULT_COUNT = 4;
     private static final int DEFAULT_COUNT_UNTIL_DIRECT = 10;
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);

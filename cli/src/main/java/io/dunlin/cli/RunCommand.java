@@ -59,7 +59,7 @@ import picocli.CommandLine.Option;
         footer = {"  overlay-node run --config node.yaml", "  overlay-node run --config node.yaml --check && echo fine"
         },
         modelTransformer = RunCommand.WithNodeYaml.class)
-final class RunCommand extends BaseCommand implements Callable<Integer> {
+final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     /** Appends the configuration file reference to the examples in the help. */
     static final class WithNodeYaml implements IModelTransformer {
         @Override

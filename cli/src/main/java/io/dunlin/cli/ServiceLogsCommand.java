@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service logs --since 10m --timestamps web",
             "  overlay-node service logs --raw k3a9x2    # one task, by the start of its ID"
         })
-final class ServiceLogsCommand extends BaseCommand implements Callable<Integer> {
+final class ServiceLogsCommand extends ConsoleCommand implements Callable<Integer> {
     /** The most lines per task in a snapshot. */
     private static final int MAX_SNAPSHOT_LINES = 10_000;
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "  overlay-node trace --node host1 --packets 100",
             "  overlay-node trace --service db --verdict refused"
         })
-final class TraceCommand extends BaseCommand implements Callable<Integer> {
+final class TraceCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int MAX_PACKETS = 10_000;
 
     @Mixin

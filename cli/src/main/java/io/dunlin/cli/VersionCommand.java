@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
         name = "version",
         description = "Show the version of this program.",
         footer = {"  overlay-node version", "  overlay-node version --format json | jq -r .version"})
-final class VersionCommand extends BaseCommand implements Callable<Integer> {
+final class VersionCommand extends ConsoleCommand implements Callable<Integer> {
     /** The component names are the JSON keys of {@code version --format json}, so scripts depend on them. */
     record Versions(String version, String java, String os, String architecture) {}
 
