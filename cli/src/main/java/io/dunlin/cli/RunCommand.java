@@ -18,7 +18,6 @@ import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
@@ -48,7 +47,6 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code overlay-node run}: runs a node until a signal stops it. */
 @Command(
@@ -61,7 +59,7 @@ import picocli.CommandLine.Spec;
         footer = {"  overlay-node run --config node.yaml", "  overlay-node run --config node.yaml --check && echo fine"
         },
         modelTransformer = RunCommand.WithNodeYaml.class)
-final class RunCommand implements Callable<Integer> {
+final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     /** Appends the configuration file reference to the examples in the help. */
     static final class WithNodeYaml implements IModelTransformer {
         @Override
@@ -186,29 +184,20 @@ final class RunCommand implements Callable<Integer> {
                             + " then decrypt the traffic, so use this only for debugging.")
     private boolean unsafeShowKeys;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    private void printNotice(String printNotice) {
-        spec.commandLine().getErr().println(PrintableText.of(printNotice));
-    }
-
     @Override
     public Integer call() throws Exception {
-        var out = spec.commandLine().getOut();
         if (config == null && (check || watch)) {
             throw new BadInput(
                     (check ? "--check" : "--watch") + " requires a configuration file: set it with --config");
         }
         if (check) {
-            out.println(config + ": " + check());
+            out().println(config + ": " + check());
             return ExitCode.OK;
         }
         log.apply();
         var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
         Consumer<String> progress =
-                log.progressPrinter(out, InstantSource.system()).andThen(notifier::status);
+                log.progressPrinter(out(), InstantSource.system()).andThen(notifier::status);
         Runnable reportReady = notifier.readyWithin(READY_TIMEOUT);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
         plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
@@ -230,7 +219,7 @@ final class RunCommand implements Callable<Integer> {
                     Optional.ofNullable(docker).map(Path::toAbsolutePath).or(() -> plan.flatMap(NodePlan::docker)));
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
-                out.println(
+                out().println(
                         "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
@@ -303,12 +292,7 @@ final class RunCommand implements Callable<Integer> {
      * fail fast.
      */
     private void checkOptions(Optional<NodePlan> plan) {
-        try {
-            var _ = UpstreamConfig.of(List.of())
-                    .servers(dns.stream().map(NamesReader::server).toList());
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--dns: " + e.getMessage(), e);
-        }
+        var _ = withDnsServers(UpstreamConfig.of(List.of()));
         if (state != null && Files.exists(state) && !Files.isDirectory(state)) {
             throw new BadInput("--state " + state + " is not a directory");
         }
@@ -321,14 +305,12 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private EngineApiSetting engineApi(Optional<NodePlan> plan) {
-        try {
-            return Optional.ofNullable(engineApi)
-                    .map(EngineApiSetting::parse)
-                    .or(() -> plan.flatMap(NodePlan::engineApi))
-                    .orElse(EngineApiSetting.IF_AVAILABLE);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--engine-api " + e.getMessage(), e);
-        }
+        return BadInput.validated(
+                "--engine-api ",
+                () -> Optional.ofNullable(engineApi)
+                        .map(EngineApiSetting::parse)
+                        .or(() -> plan.flatMap(NodePlan::engineApi))
+                        .orElse(EngineApiSetting.IF_AVAILABLE));
     }
 
     private MonitoringPorts monitoringPorts(Optional<NodePlan> plan) {
@@ -344,11 +326,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private static Optional<HostPort> address(String flag, @Nullable String text) {
-        try {
-            return Optional.ofNullable(text).map(ListenAddress::parse);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(flag + " " + e.getMessage(), e);
-        }
+        return BadInput.validated(flag + " ", () -> Optional.ofNullable(text).map(ListenAddress::parse));
     }
 
     private boolean hasOnlyComments() {
@@ -404,13 +382,8 @@ final class RunCommand implements Callable<Integer> {
         return plan.control().orElseGet(() -> ControlPath.of(plan.node().name(), System.getenv()));
     }
 
-    /** Reads the configuration file and applies the command-line overrides. */
-    NodePlan plan() {
-        return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config))));
-    }
-
-    /** Like {@link #plan()}, but resolves interface names to addresses with the given function. */
-    private NodePlan plan(Function<String, IpAddress> interfaces) {
+    /** Reads the configuration file and applies the overrides. The function resolves the names of interfaces. */
+    NodePlan plan(Function<String, IpAddress> interfaces) {
         return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
     }
 
@@ -429,12 +402,13 @@ final class RunCommand implements Callable<Integer> {
         }
         NamesConfig inFile = plan.node().names();
         UpstreamConfig upstream = inFile.upstream() == null ? UpstreamConfig.of(List.of()) : inFile.upstream();
-        try {
-            return plan.names(inFile.upstream(
-                    upstream.servers(dns.stream().map(NamesReader::server).toList())));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("--dns: " + e.getMessage(), e);
-        }
+        return plan.names(inFile.upstream(withDnsServers(upstream)));
+    }
+
+    private UpstreamConfig withDnsServers(UpstreamConfig upstream) {
+        return BadInput.validated(
+                "--dns: ",
+                () -> upstream.servers(dns.stream().map(NamesReader::server).toList()));
     }
 
     /** Overrides the configured address pools if any pool option is given on the command line. */

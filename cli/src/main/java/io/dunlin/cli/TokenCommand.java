@@ -107,7 +107,7 @@ final class TokenCommand extends CommandGroup {
 
         @Override
         int exitCode() {
-            if (commandLine().getOut().checkError()) {
+            if (out().checkError()) {
                 printNotice("cannot write the token to standard output: run \"overlay-node token rm " + name
                         + "\", and create it again");
                 return ExitCode.SOFTWARE;
@@ -150,12 +150,7 @@ final class TokenCommand extends CommandGroup {
             footer = {"  overlay-node token inspect ci --json"})
     static final class Inspect extends PerTokenCommand {
         @Mixin
-        private FormatOption format = new FormatOption();
-
-        @Override
-        FormatOption format() {
-            return format;
-        }
+        FormatOption format = new FormatOption();
 
         @Override
         Output execute(ControlClient node) throws IOException {

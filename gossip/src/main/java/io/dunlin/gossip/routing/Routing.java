@@ -21,9 +21,6 @@ public interface Routing {
     /** Returns whether a member accepts links and forwards gossip. Released nodes and memberlist agents do not. */
     boolean supports(String member);
 
-    /** Returns whether a member announces that it relays data packets. */
-    boolean relays(String member);
-
     /** Returns the links that may carry packets, at most one for each peer. */
     List<Link> links();
 
@@ -76,7 +73,7 @@ public interface Routing {
         /** Called with each new result. A join that waits for the check proceeds after this method has returned. */
         default void reachabilityChanged(Reachability reachability) {}
 
-        /** Called when the result of {@link #homesOf}, {@link #supports} or {@link #relays} changes for any member. */
+        /** Called when {@link #homesOf} or {@link #supports} changes for any member, or whether it relays packets. */
         default void homesChanged() {}
 
         /**
