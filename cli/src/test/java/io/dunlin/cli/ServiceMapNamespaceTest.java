@@ -115,9 +115,12 @@ class ServiceMapNamespaceTest {
                         + "(getComputedStyle(document.querySelector('.arrow.refused')))"))
                 .isEqualTo("rgb(192, 50, 43)7px, 4px");
         awaitText(browser, "#attention", "service shop/vault", "refuses all its callers");
-        assertThat(browser.evaluate("[...document.querySelectorAll('.rows .state.unhealthy')]"
-                        + ".map(it => it.closest('[role=row]').firstChild.textContent)"))
-                .isEqualTo("vault");
+        // The table lists services only when the swarm's overview has arrived, which the page polls separately.
+        String unhealthy = "[...document.querySelectorAll('.rows .state.unhealthy')]"
+                + ".map(it => it.closest('[role=row]').firstChild.textContent)";
+        await(
+                () -> browser.evaluate(unhealthy),
+                () -> browser.evaluate(unhealthy).equals("vault"));
         screenshot(browser, "#service-map", "service-map");
         screenshot(browser, "body", "desktop");
     }
