@@ -71,9 +71,15 @@ final class ExplainCommand extends ClientCommand {
             if (network == null) {
                 throw e;
             }
-            List<String> known = node.send(new ListNetworks(null)).networks().stream()
-                    .map(NetworksReply.Network::name)
-                    .toList();
+            List<String> known;
+            try {
+                known = node.send(new ListNetworks(null)).networks().stream()
+                        .map(NetworksReply.Network::name)
+                        .toList();
+            } catch (IOException | BadInput hint) {
+                e.addSuppressed(hint);
+                throw e;
+            }
             throw known.isEmpty() || known.contains(network)
                     ? e
                     : new BadInput(e.getMessage() + "; this node knows the networks " + String.join(", ", known), e);

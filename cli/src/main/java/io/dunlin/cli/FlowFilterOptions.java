@@ -39,9 +39,9 @@ final class FlowFilterOptions {
     }
 
     /** Returns a warning for each name that the node does not know, because a misspelled filter matches nothing. */
-    List<String> unknownNames(ControlClient node) throws IOException {
+    List<String> unknownNames(ControlClient node) {
         var warnings = new ArrayList<String>();
-        if (endpoint != null && !hasEndpoint(node, endpoint)) {
+        if (endpoint != null && !mayHaveEndpoint(node, endpoint)) {
             warnings.add("warning: no endpoint in this node's networks is named " + endpoint
                     + ": \"overlay-node status\" lists them");
         }
@@ -53,11 +53,15 @@ final class FlowFilterOptions {
     }
 
     /** Like the filter, accepts {@code web.1} for the task {@code web.1.ID}. */
-    private static boolean hasEndpoint(ControlClient node, String name) throws IOException {
+    private static boolean mayHaveEndpoint(ControlClient node, String name) {
         String prefix = name.toLowerCase(Locale.ROOT) + ".";
-        return node.send(new GetStatus()).networks().stream()
-                .flatMap(network -> network.endpoints().stream())
-                .anyMatch(each -> (each.name().toLowerCase(Locale.ROOT) + ".").startsWith(prefix));
+        try {
+            return node.send(new GetStatus()).networks().stream()
+                    .flatMap(network -> network.endpoints().stream())
+                    .anyMatch(each -> (each.name().toLowerCase(Locale.ROOT) + ".").startsWith(prefix));
+        } catch (IOException | BadInput _) {
+            return true; // A missing hint must not fail the command.
+        }
     }
 
     private static boolean mayHaveService(ControlClient node, String name) {

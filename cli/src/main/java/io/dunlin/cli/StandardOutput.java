@@ -3,6 +3,9 @@ package io.dunlin.cli;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,17 @@ final class StandardOutput extends FilterOutputStream {
 
     /** Returns whether the reader of a pipe has exited. The JDK reports EPIPE only by its message. */
     static boolean isClosedPipe(IOException failure) {
-        return "Broken pipe".equals(failure.getMessage());
+        // The message depends on the locale, so it is compared with that of a pipe which is known to be closed.
+        try {
+            Pipe pipe = Pipe.open();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                pipe.source().close();
+                var _ = sink.write(ByteBuffer.allocate(1));
+                return false;
+            }
+        } catch (IOException closedPipe) {
+            return Objects.equals(closedPipe.getMessage(), failure.getMessage());
+        }
     }
 
     @Override

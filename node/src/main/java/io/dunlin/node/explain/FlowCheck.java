@@ -139,8 +139,8 @@ final class FlowCheck {
             report.add(
                     Stage.PATH,
                     Status.WARNING,
-                    path.describe() + "; for a faster path, allow UDP between the nodes' data-path ports"
-                            + " (see \"overlay-node netcheck\" on both)");
+                    path.describe() + "; if \"overlay-node ping --until-direct " + peer + "\" finds no faster path,"
+                            + " allow UDP between the nodes' data-path ports");
         } else {
             report.ok(Stage.PATH, path.describe());
         }

@@ -35,8 +35,8 @@ final class ServiceCallers {
     private static final int MAX_NAMES = 10;
     private static final String OUTSIDE = "outside";
 
-    /** The names of temporary endpoints. They are counters, so a rule would admit whoever gets the name next. */
-    private static final Pattern TEMPORARY = Pattern.compile("(explain|forward)-\\d+");
+    /** The names of temporary endpoints. Their numbers are reused, so a rule would admit a later endpoint too. */
+    private static final Pattern TEMPORARY = Pattern.compile("(exec|explain|forward)-\\d+");
 
     private final ServicesReply.Service service;
     private final Set<String> hosts;

@@ -161,6 +161,7 @@ class ServiceMapTest {
     @Test
     void temporaryEndpointsGetNoRules() {
         call("endpoint=explain-2:80/tcp", DENIED);
+        call("endpoint=exec-4711:80/tcp", DENIED);
         call("endpoint=forward-1:80/tcp", DENIED);
         call("endpoint=forward-proxy:80/tcp", DENIED);
 
@@ -168,7 +169,7 @@ class ServiceMapTest {
         assertThat(db("api").notes())
                 .containsExactly(
                         "Check that these callers should have access: forward-proxy.",
-                        "Left out: the temporary endpoints explain-2, forward-1.");
+                        "Left out: the temporary endpoints exec-4711, explain-2, forward-1.");
     }
 
     @Test
