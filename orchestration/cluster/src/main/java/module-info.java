@@ -15,10 +15,6 @@ module io.dunlin.cluster {
             io.dunlin.swarm;
     exports io.dunlin.cluster.state to
             io.dunlin.swarm;
-    exports io.dunlin.cluster.scheduler to
-            io.dunlin.swarm;
-    exports io.dunlin.cluster.scheduler.plan to
-            io.dunlin.swarm;
     exports io.dunlin.cluster.raft to
             io.dunlin.swarm;
 

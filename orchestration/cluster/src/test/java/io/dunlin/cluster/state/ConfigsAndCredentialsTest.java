@@ -3,7 +3,6 @@ package io.dunlin.cluster.state;
 import static io.dunlin.cluster.state.ExtendedSwarm.createService;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
@@ -25,9 +24,14 @@ class ConfigsAndCredentialsTest {
         return new EncodedTaskSpec(List.of(names), "{}").text();
     }
 
+    /** Returns an update that keeps the current credentials for a rollback if it replaces the specification. */
     private Command update(String run, String credentials) {
-        var settings = new TreeMap<>(
-                ServiceTasks.of("image", run, 1).applyTo(swarm.service("s").settings(), 0));
+        var settings = new TreeMap<>(swarm.service("s").settings());
+        String previous = settings.put(ServiceEntry.RUN, run);
+        if (!run.equals(previous)) {
+            settings.put(ServiceEntry.PREVIOUS_RUN, previous);
+            settings.put(ServiceEntry.PREVIOUS_CREDENTIALS, settings.get(ServiceEntry.CREDENTIALS));
+        }
         settings.put(ServiceEntry.CREDENTIALS, credentials);
         return new Command.UpdateService("s", List.of(), settings);
     }

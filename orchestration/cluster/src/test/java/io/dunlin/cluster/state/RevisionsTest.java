@@ -3,7 +3,6 @@ package io.dunlin.cluster.state;
 import static io.dunlin.cluster.state.ExtendedSwarm.createService;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.Command.UpdateNode;
 import io.dunlin.cluster.state.Command.UpdateSecret;
 import io.dunlin.cluster.state.Command.UpdateService;
@@ -67,7 +66,7 @@ class RevisionsTest {
         ExtendedSwarm swarm = swarm(ClusterState.EXTENDED_LEVEL);
         List<Revisions.Entry> before = all(swarm.state);
         var settings = new TreeMap<>(swarm.service("s").settings());
-        UpdateProgress.started(false, 1).writeTo(settings);
+        settings.put("renewal.progress.state", "UPDATING");
 
         swarm.commit(new UpdateService("s", List.of(), settings));
         swarm.start("t", "s", 1, "w1");

@@ -1,15 +1,15 @@
 package io.dunlin.swarm.health;
 
-import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
+import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,6 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.scheduler.Progress;
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
@@ -11,6 +9,8 @@ import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
+import io.dunlin.swarm.scheduler.Progress;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

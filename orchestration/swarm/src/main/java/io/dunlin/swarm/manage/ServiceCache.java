@@ -1,11 +1,11 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.scheduler.Progress;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.ServiceDefinition;
+import io.dunlin.swarm.scheduler.Progress;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.UpdateProgress;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;

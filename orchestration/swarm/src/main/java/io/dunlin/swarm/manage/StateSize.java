@@ -1,10 +1,10 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceSize;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.PublishedPort;
@@ -13,6 +12,7 @@ import io.dunlin.swarm.overlay.PolicySettings;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.scheduler.Constraint;
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.Constraint;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.swarm.tasks.Templates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,9 +1,6 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -12,6 +9,9 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskResult;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.dunlin.swarm.tasks;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
@@ -9,6 +8,7 @@ import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import java.util.List;
 import java.util.Optional;
 

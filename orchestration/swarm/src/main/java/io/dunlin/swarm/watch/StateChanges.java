@@ -1,7 +1,5 @@
 package io.dunlin.swarm.watch;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
@@ -12,6 +10,8 @@ import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.UpdateProgress;
 import io.dunlin.swarm.watch.TrackedTable.Change;
 import java.time.Clock;
 import java.util.HashMap;

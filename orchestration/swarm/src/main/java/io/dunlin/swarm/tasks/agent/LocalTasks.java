@@ -1,7 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -12,6 +11,7 @@ import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.readiness.ServicePorts;
+import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.Assignment.Origin;

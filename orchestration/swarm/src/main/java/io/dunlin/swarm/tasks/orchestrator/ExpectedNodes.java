@@ -1,11 +1,11 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.swarm.scheduler.TaskKinds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

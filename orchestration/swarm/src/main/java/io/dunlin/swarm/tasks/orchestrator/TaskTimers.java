@@ -1,12 +1,12 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.scheduler.UpdateProgress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.scheduler.TaskTraits;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.TaskTraits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

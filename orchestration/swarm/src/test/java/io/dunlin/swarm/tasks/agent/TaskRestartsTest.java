@@ -5,7 +5,6 @@ import static io.dunlin.swarm.tasks.agent.ScriptedNode.TASK;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Resources;
@@ -15,6 +14,7 @@ import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.util.List;
 import java.util.Map;

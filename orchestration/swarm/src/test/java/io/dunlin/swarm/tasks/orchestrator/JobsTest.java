@@ -2,9 +2,6 @@ package io.dunlin.swarm.tasks.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Role;
@@ -12,6 +9,9 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import static io.dunlin.swarm.tasks.orchestrator.ScriptedAgents.CAPACITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Roster;
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeDescription;
@@ -16,6 +15,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,6 @@ package io.dunlin.swarm.tasks.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -15,6 +12,9 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.scheduler.UpdateProgress.State;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.OptionalInt;

@@ -3,7 +3,6 @@ package io.dunlin.swarm.tasks.orchestrator;
 import static io.dunlin.swarm.tasks.orchestrator.SchedulingInvariants.BATCH;
 import static io.dunlin.swarm.tasks.orchestrator.SchedulingInvariants.WEB;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -11,6 +10,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.time.Duration;
 import java.util.List;

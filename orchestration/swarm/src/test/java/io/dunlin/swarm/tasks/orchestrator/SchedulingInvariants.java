@@ -1,13 +1,13 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,6 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.cluster.manager.MemoryClusterMember;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
@@ -14,6 +12,8 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,8 +1,0 @@
-/**
- * The scheduler's inputs: the desired state and the progress of a service's tasks, as they are stored in its settings,
- * and the leader's observations.
- */
-@NullMarked
-package io.dunlin.cluster.scheduler;
-
-import org.jspecify.annotations.NullMarked;

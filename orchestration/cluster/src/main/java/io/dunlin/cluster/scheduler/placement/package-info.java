@@ -1,7 +1,0 @@
-/**
- * Decides which nodes can run a task, and which of them is the best.
- */
-@NullMarked
-package io.dunlin.cluster.scheduler.placement;
-
-import org.jspecify.annotations.NullMarked;

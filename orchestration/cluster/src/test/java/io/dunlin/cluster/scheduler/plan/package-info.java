@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cluster.scheduler.plan;
-
-import org.jspecify.annotations.NullMarked;

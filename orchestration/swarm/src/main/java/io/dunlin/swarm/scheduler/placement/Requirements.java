@@ -1,0 +1,41 @@
+package io.dunlin.swarm.scheduler.placement;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.EncodedTaskSpec;
+import io.dunlin.cluster.state.PublishedPort;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a new task requires of its node.
+ *
+ * @param service the ID of the task's service
+ * @param level the lowest format level that the node's version must support
+ * @param rivals the IDs of the other services that publish one of the service's host-mode ports
+ * @param occupied the IDs of the nodes on which a task of a rival is running or stopping
+ */
+public record Requirements(
+        String service, ServiceTasks desired, String kind, int level, Set<String> rivals, Set<String> occupied) {
+    /** Returns the requirements of a task with the given specification, which need not be the current one. */
+    public static Requirements of(
+            ClusterState state, ServiceEntry service, ServiceTasks desired, String run, String kind) {
+        int level = Math.max(desired.isJob() ? ClusterState.EXTENDED_LEVEL : 0, EncodedTaskSpec.minLevel(run));
+        Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
+                ? Set.of()
+                : state.services().stream()
+                        .filter(service::sharesHostPortWith)
+                        .map(ServiceEntry::id)
+                        .collect(Collectors.toSet());
+        Set<String> occupied = rivals.isEmpty()
+                ? Set.of()
+                : state.tasks().stream()
+                        .filter(task -> rivals.contains(task.service()) && task.phase() != TaskPhase.COMPLETE)
+                        .map(TaskEntry::node)
+                        .collect(Collectors.toSet());
+        return new Requirements(service.id(), desired, kind, level, rivals, occupied);
+    }
+}

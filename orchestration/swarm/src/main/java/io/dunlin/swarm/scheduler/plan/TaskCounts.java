@@ -1,0 +1,53 @@
+package io.dunlin.swarm.scheduler.plan;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.scheduler.Progress;
+import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.scheduler.placement.Candidate;
+import io.dunlin.swarm.scheduler.placement.Requirements;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How many tasks a service should have, and how many have completed.
+ *
+ * @param desired the replica count, or a replicated job's total completions. In the global modes, it is the number of
+ *     eligible nodes that are up
+ * @param completed the number of slots whose task has exited with code 0 and is not restarted
+ */
+public record TaskCounts(int desired, int completed) {
+    /**
+     * Counts the tasks of a service. Both counts are 0 if it has no tasks or its settings are unreadable.
+     *
+     * @param tasks the service's own tasks
+     * @param down the IDs of the nodes that are down
+     */
+    public static TaskCounts of(
+            ClusterState state, ServiceEntry service, Collection<TaskEntry> tasks, Set<String> down) {
+        ServiceTasks desired;
+        Set<String> succeeded;
+        try {
+            desired = ServiceTasks.of(service);
+            succeeded = Progress.slots(service.settings(), Progress.SUCCEEDED);
+        } catch (IllegalArgumentException _) {
+            return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
+        }
+        if (!desired.isGlobal()) {
+            return new TaskCounts(desired.replicas(), Math.min(desired.replicas(), succeeded.size()));
+        }
+        var nodes = new HashSet<>(succeeded);
+        tasks.stream()
+                .filter(task -> task.isWanted() && !down.contains(task.node()))
+                .forEach(task -> nodes.add(task.node()));
+        var requirements = Requirements.of(state, service, desired, desired.run(), desired.kind());
+        Candidate.all(state, new Observed(down, Set.of(), Set.of(), Map.of())).values().stream()
+                .filter(node -> node.rejectionReason(requirements).isEmpty())
+                .forEach(node -> nodes.add(node.id()));
+        return new TaskCounts(nodes.size(), succeeded.size());
+    }
+}

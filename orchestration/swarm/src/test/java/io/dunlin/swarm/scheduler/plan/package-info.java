@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.scheduler.plan;
+
+import org.jspecify.annotations.NullMarked;
