@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.Scope;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TokenEntry;
 import io.dunlin.gossip.GossipConfig;
@@ -249,7 +250,7 @@ class ForgedIdentityTest {
             ServiceEntry service = ServiceSettings.entry(name, "n", ServiceSpec.named(name));
             var settings = new TreeMap<>(
                     PolicySettings.with(service.settings(), name.equals("db") ? RULES : AccessPolicy.OPEN));
-            settings.put(ServiceEntry.RUN, "{}");
+            settings.put(ServiceKeys.RUN, "{}");
             apply(new Command.CreateService(service.settings(settings)));
         }
         db = task(manager, "db", "dbtask");

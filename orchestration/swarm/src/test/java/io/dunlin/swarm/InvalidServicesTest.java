@@ -12,6 +12,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
@@ -257,7 +258,7 @@ class InvalidServicesTest {
     @Test
     void anUnreadableServiceIsListedReportedAndRemovedWhileOthersAreScheduled() throws IOException {
         commit("spread", PROGRAM, 2, Map.of("tasks.spread", "node.labels.zone\nrack"));
-        commit("garbled", PROGRAM, 1, Map.of("spec", "{", ServiceEntry.RUN, "{\"command\":null}"));
+        commit("garbled", PROGRAM, 1, Map.of("spec", "{", ServiceKeys.RUN, "{\"command\":null}"));
         create("good", PROGRAM, Replicas.of(2));
         awaitRunning("good", 2);
         awaitTasks("garbled", tasks -> tasks.stream().anyMatch(task -> task.state() == SwarmTask.State.FAILED));

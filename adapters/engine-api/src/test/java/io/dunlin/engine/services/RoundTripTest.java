@@ -8,6 +8,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.HealthCheck;
@@ -159,7 +160,7 @@ class RoundTripTest {
             ClusterStore store = ((ClusterMember) field.get(services.swarm)).requireManager();
             ServiceEntry entry = store.read(state -> state.service(id)).orElseThrow();
             var settings = new TreeMap<>(entry.settings());
-            settings.put(ServiceEntry.RUN, "{\"command\":null}");
+            settings.put(ServiceKeys.RUN, "{\"command\":null}");
             store.change(new Command.UpdateService(id, entry.ports(), settings));
 
             assertThat(services.api.get("/services").expect(200).text()).contains("unknown:(unreadable)");
@@ -168,8 +169,8 @@ class RoundTripTest {
             assertThat(store.read(state -> state.service(id))
                             .orElseThrow()
                             .settings()
-                            .get(ServiceEntry.RUN))
-                    .isEqualTo(settings.get(ServiceEntry.RUN));
+                            .get(ServiceKeys.RUN))
+                    .isEqualTo(settings.get(ServiceKeys.RUN));
             services.api.delete("/services/bad").expect(200);
         }
     }

@@ -25,7 +25,7 @@ public final class FeatureGate {
             case CreateService(var service)
             when service.hasRules() -> requireAll(nodes, "service " + service.name() + " has access rules");
             case UpdateService update
-            when update.settings().containsKey(ServiceEntry.ALLOW_FROM) ->
+            when update.settings().containsKey(ServiceKeys.ALLOW_FROM) ->
                 requireAll(nodes, "the updated service has access rules");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");

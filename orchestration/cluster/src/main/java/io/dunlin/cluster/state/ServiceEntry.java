@@ -1,7 +1,16 @@
 package io.dunlin.cluster.state;
 
+import static io.dunlin.cluster.state.ServiceKeys.ALLOW_FROM;
+import static io.dunlin.cluster.state.ServiceKeys.ALLOW_MODE;
+import static io.dunlin.cluster.state.ServiceKeys.CREDENTIALS;
+import static io.dunlin.cluster.state.ServiceKeys.KIND;
+import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_CREDENTIALS;
+import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_RUN;
+import static io.dunlin.cluster.state.ServiceKeys.RUN;
+
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.state.ServiceKeys.Trait;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,7 +30,7 @@ import java.util.TreeMap;
  * @param name the service's name, which is unique in each of its networks ignoring case
  * @param hasVip whether the service has virtual IPs; otherwise its name resolves to the backends (DNS round robin)
  * @param vips one virtual IP for each subnet of its own network
- * @param settings the key-value settings that managers store and nodes interpret, such as the load balancing policy
+ * @param settings the stored form of everything else; see {@link ServiceKeys}
  * @param aliases its additional DNS names in its own network
  * @param others its other networks. The state machine derives these and the aliases from the task specification
  */
@@ -35,43 +44,10 @@ public record ServiceEntry(
         SortedMap<String, String> settings,
         List<String> aliases,
         List<Attachment> others) {
-    /** The settings key for the task specification. A service without this setting has no tasks. */
-    public static final String RUN = "run";
-
-    /** The settings key for the previous task specification, which a rollback restores. */
-    public static final String PREVIOUS_RUN = "before.run";
-
-    /** The settings key for the task kind, such as program or image. */
-    public static final String KIND = "run.kind";
-
-    /** The prefix of the settings keys that need {@link ClusterState#EXTENDED_LEVEL}. */
-    public static final String EXTENDED_PREFIX = "tasks.v7.";
-
-    /** The settings key that marks a job. Unlike most task settings, nodes receive it with the service. */
-    public static final String JOB = EXTENDED_PREFIX + "job";
-
-    /**
-     * The settings key for the name of the secret that holds the service's registry credentials. They are no part of the
-     * task specification, so that changing them replaces no task. Nodes receive this setting with the service.
-     */
-    public static final String CREDENTIALS = EXTENDED_PREFIX + "credentials";
-
-    /** The settings key for the registry credentials that belong to the previous task specification. */
-    public static final String PREVIOUS_CREDENTIALS = "before.credentials";
-
-    /** The settings key for the access rules, separated by commas. It is absent if the service is open to all. */
-    public static final String ALLOW_FROM = "policy.allowFrom";
-
-    /** The settings key for the mode of the access rules. It is absent if they are enforced. */
-    public static final String ALLOW_MODE = "policy.mode";
-
-    /** In a node's view, the key for the hash code of the task specification that {@link #CREDENTIALS} belongs to. */
+    /** In a node's view, the key for the hash code of the task specification that the credentials belong to. */
     private static final String CREDENTIALS_OF = CREDENTIALS + ".of";
 
     private static final String CONTAINERS = "image";
-
-    /** The key prefixes of the settings that only managers need. */
-    private static final List<String> TASK_KEY_PREFIXES = List.of(RUN, "tasks.", "renewal.", "before.");
 
     /**
      * A service's presence in one network.
@@ -233,11 +209,7 @@ public record ServiceEntry(
      */
     ServiceEntry withoutTasks() {
         var remaining = new TreeMap<>(settings);
-        boolean hasChanged = remaining
-                .keySet()
-                .removeIf(key -> !key.equals(JOB)
-                        && !key.equals(CREDENTIALS)
-                        && TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
+        boolean hasChanged = remaining.keySet().removeIf(key -> !Trait.SENT_TO_NODES.appliesTo(key));
         String previous = settings.get(PREVIOUS_CREDENTIALS);
         if (previous != null && !previous.equals(settings.get(CREDENTIALS))) {
             remaining.put(PREVIOUS_CREDENTIALS, previous);
@@ -269,8 +241,7 @@ public record ServiceEntry(
     /** Returns the lowest state format level that supports these settings. */
     static int minLevel(SortedMap<String, String> settings) {
         String run = settings.get(RUN);
-        boolean isExtended = settings.containsKey(ALLOW_FROM)
-                || settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX));
+        boolean isExtended = settings.keySet().stream().anyMatch(Trait.EXTENDED::appliesTo);
         return Math.max(isExtended ? ClusterState.EXTENDED_LEVEL : 1, run == null ? 1 : EncodedTaskSpec.minLevel(run));
     }
 

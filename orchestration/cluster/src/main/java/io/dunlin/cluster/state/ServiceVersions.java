@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *
  * <p>The previous definition is stored among the service's settings, as its differences from the current one. Each
  * value is an equals sign and the old text, or empty if the setting did not exist. The old task specification is not
- * repeated, because {@link ServiceEntry#PREVIOUS_RUN} holds it.
+ * repeated, because {@link ServiceKeys#PREVIOUS_RUN} holds it.
  */
 public final class ServiceVersions {
     private static final String PREFIX = "before.definition.";
@@ -26,21 +26,17 @@ public final class ServiceVersions {
 
     /** The annotation in which the Engine API counts updates that change nothing, only to advance the revision. */
     private static final String UNCHANGED_UPDATES =
-            ServiceEntry.EXTENDED_PREFIX + "annotation.docker.unchanged-updates";
+            ServiceKeys.EXTENDED_PREFIX + "annotation.docker.unchanged-updates";
 
     // These keys stand for the parts of a definition that are not settings.
     private static final String PORTS = "entry.ports";
     private static final String HAS_VIP = "entry.hasVip";
 
-    /** The prefixes of the settings that are no part of the definition. */
-    private static final List<String> BOOKKEEPING =
-            List.of("before.", "renewal.progress.", "renewal.wentBack", "run.changedMillis", ServiceEntry.CREDENTIALS);
-
     private ServiceVersions() {}
 
     static SortedMap<String, String> definition(ServiceEntry service) {
         var definition = new TreeMap<>(service.settings());
-        definition.keySet().removeIf(key -> BOOKKEEPING.stream().anyMatch(key::startsWith));
+        definition.keySet().removeIf(ServiceKeys.Trait.BOOKKEEPING::appliesTo);
         definition.put(
                 PORTS, service.ports().stream().map(ServiceVersions::text).collect(Collectors.joining(" ")));
         definition.put(HAS_VIP, Boolean.toString(service.hasVip()));
@@ -79,7 +75,7 @@ public final class ServiceVersions {
         for (String key : keys) {
             String value = old.get(key);
             if (!Objects.equals(value, current.get(key))) {
-                settings.put(PREFIX + key, value == null || key.equals(ServiceEntry.RUN) ? "" : "=" + value);
+                settings.put(PREFIX + key, value == null || key.equals(ServiceKeys.RUN) ? "" : "=" + value);
             }
         }
         if (isAutomatic) {
@@ -111,7 +107,7 @@ public final class ServiceVersions {
     }
 
     static boolean hasChangedRun(Map<String, String> settings) {
-        return settings.containsKey(PREFIX + ServiceEntry.RUN);
+        return settings.containsKey(PREFIX + ServiceKeys.RUN);
     }
 
     /**
@@ -129,7 +125,7 @@ public final class ServiceVersions {
             if (service.previousRun().isEmpty()) {
                 return Optional.empty();
             }
-            settings.put(ServiceEntry.RUN, service.previousRun());
+            settings.put(ServiceKeys.RUN, service.previousRun());
         }
         String ports = settings.remove(PORTS);
         String hasVip = settings.remove(HAS_VIP);

@@ -188,7 +188,7 @@ final class Services {
     /** Resolves the networks of a task specification, which may be the service's current, previous or next one. */
     private Result resolve(ServiceEntry service, String run) {
         boolean isPrevious =
-                !run.equals(service.run()) && run.equals(service.settings().get(ServiceEntry.PREVIOUS_RUN));
+                !run.equals(service.run()) && run.equals(service.settings().get(ServiceKeys.PREVIOUS_RUN));
         String implied =
                 isPrevious ? previousNetworks.getOrDefault(service.id(), service.network()) : service.network();
         return attacher.resolve(service.name(), run, implied);

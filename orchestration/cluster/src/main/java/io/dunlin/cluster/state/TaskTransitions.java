@@ -191,7 +191,7 @@ final class TaskTransitions {
     }
 
     private static void addCredentials(ServiceEntry service, Set<String> names) {
-        for (String key : List.of(ServiceEntry.CREDENTIALS, ServiceEntry.PREVIOUS_CREDENTIALS)) {
+        for (String key : List.of(ServiceKeys.CREDENTIALS, ServiceKeys.PREVIOUS_CREDENTIALS)) {
             Optional.ofNullable(service.settings().get(key)).ifPresent(names::add);
         }
     }

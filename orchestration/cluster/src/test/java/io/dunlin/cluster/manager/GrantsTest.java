@@ -11,6 +11,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
@@ -117,7 +118,7 @@ class GrantsTest {
     }
 
     private void startTask(String kind) {
-        var settings = new TreeMap<>(Map.of(ServiceEntry.RUN, "{}", ServiceEntry.KIND, kind));
+        var settings = new TreeMap<>(Map.of(ServiceKeys.RUN, "{}", ServiceKeys.KIND, kind));
         apply(new Command.CreateService(ServiceEntry.of("a", "n", "api").settings(settings)));
         apply(new Command.PlanTasks(0, List.of(TaskEntry.of("abcdefgh", "a", 1, "w", "{}")), List.of()));
     }

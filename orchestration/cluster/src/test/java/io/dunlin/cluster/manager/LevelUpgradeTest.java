@@ -16,6 +16,7 @@ import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
@@ -142,7 +143,7 @@ class LevelUpgradeTest {
         Path obstacle = Files.createDirectories(directory.resolve("w/node/news.new/full"));
         assertThat(news).exists();
 
-        commit(first, new Command.UpdateService("s", List.of(), new TreeMap<>(Map.of(ServiceEntry.ALLOW_FROM, "api"))));
+        commit(first, new Command.UpdateService("s", List.of(), new TreeMap<>(Map.of(ServiceKeys.ALLOW_FROM, "api"))));
         awaitView(worker, view -> view.services().getFirst().hasRules());
         assertThat(news).doesNotExist();
         Files.delete(obstacle);

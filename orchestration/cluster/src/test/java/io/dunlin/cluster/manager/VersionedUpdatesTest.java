@@ -13,6 +13,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.ViewDelta;
 import io.dunlin.cluster.state.Views;
@@ -205,7 +206,7 @@ class VersionedUpdatesTest {
         assertThat(mayBeStoredLater(follower, attach("w1", "third"))).isTrue();
         assertThat(mayBeStoredLater(follower, create("web"))).isTrue();
         assertThat(mayBeStoredLater(follower, attach("w0", "own"))).isFalse();
-        var rules = new TreeMap<>(Map.of(ServiceEntry.ALLOW_FROM, "service=api"));
+        var rules = new TreeMap<>(Map.of(ServiceKeys.ALLOW_FROM, "service=api"));
         assertThat(mayBeStoredLater(follower, new Command.UpdateService("web", List.of(), rules)))
                 .isFalse();
     }

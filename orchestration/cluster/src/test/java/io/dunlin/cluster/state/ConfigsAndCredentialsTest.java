@@ -27,12 +27,12 @@ class ConfigsAndCredentialsTest {
     /** Returns an update that keeps the current credentials for a rollback if it replaces the specification. */
     private Command update(String run, String credentials) {
         var settings = new TreeMap<>(swarm.service("s").settings());
-        String previous = settings.put(ServiceEntry.RUN, run);
+        String previous = settings.put(ServiceKeys.RUN, run);
         if (!run.equals(previous)) {
-            settings.put(ServiceEntry.PREVIOUS_RUN, previous);
-            settings.put(ServiceEntry.PREVIOUS_CREDENTIALS, settings.get(ServiceEntry.CREDENTIALS));
+            settings.put(ServiceKeys.PREVIOUS_RUN, previous);
+            settings.put(ServiceKeys.PREVIOUS_CREDENTIALS, settings.get(ServiceKeys.CREDENTIALS));
         }
-        settings.put(ServiceEntry.CREDENTIALS, credentials);
+        settings.put(ServiceKeys.CREDENTIALS, credentials);
         return new Command.UpdateService("s", List.of(), settings);
     }
 

@@ -87,7 +87,7 @@ final class ExtendedSwarm {
 
     static Command createService(String id, String name, String network, String run) {
         return new Command.CreateService(
-                ServiceEntry.of(id, network, name).settings(new TreeMap<>(Map.of(ServiceEntry.RUN, run))));
+                ServiceEntry.of(id, network, name).settings(new TreeMap<>(Map.of(ServiceKeys.RUN, run))));
     }
 
     ServiceEntry service(String id) {
@@ -100,7 +100,7 @@ final class ExtendedSwarm {
         return UpdateService.ifUnchanged(
                 before,
                 before.ports(),
-                new TreeMap<>(Map.of(ServiceEntry.RUN, run, ServiceEntry.PREVIOUS_RUN, before.run())));
+                new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, before.run())));
     }
 
     List<String> networks(String service) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class FeatureGateTest {
     private static final NodeEntry LATE = NodeEntry.of("late", "late", Role.WORKER, ClusterState.SECRETS_LEVEL, 0);
     private static final ServiceEntry OPEN = ServiceEntry.of("s", "a", "db");
-    private static final ServiceEntry GUARDED = OPEN.settings(new TreeMap<>(Map.of(ServiceEntry.ALLOW_FROM, "api")));
+    private static final ServiceEntry GUARDED = OPEN.settings(new TreeMap<>(Map.of(ServiceKeys.ALLOW_FROM, "api")));
     private static final NetworkEntry MULTICAST = NetworkEntry.of("m", "cast").multicast();
 
     private final ExtendedSwarm swarm = new ExtendedSwarm(ClusterState.EXTENDED_LEVEL);

@@ -88,7 +88,7 @@ class OwnershipTest {
                 .limit(1 + random.nextInt(3))
                 .distinct()
                 .toArray(String[]::new));
-        var settings = new TreeMap<>(Map.of(ServiceEntry.RUN, run));
+        var settings = new TreeMap<>(Map.of(ServiceKeys.RUN, run));
         List<PublishedPort> ports =
                 random.nextInt(4) == 0 ? List.of(new PublishedPort(Protocol.TCP, 0, 80, false)) : List.of();
         return switch (random.nextInt(15)) {

@@ -91,7 +91,7 @@ class ServiceNetworksTest {
         swarm.end("t1");
         assertThat(swarm.networks("s")).containsExactly("b");
         swarm.commit(new RemoveNetwork("a", false));
-        assertThat(swarm.service("s").settings()).doesNotContainKey(ServiceEntry.PREVIOUS_RUN);
+        assertThat(swarm.service("s").settings()).doesNotContainKey(ServiceKeys.PREVIOUS_RUN);
     }
 
     @Test

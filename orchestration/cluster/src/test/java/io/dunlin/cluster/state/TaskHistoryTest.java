@@ -167,7 +167,7 @@ class TaskHistoryTest {
                 TaskEntry.of("t", "s", 1, "w1", run()),
                 TaskEntry.of("u", "usurper", 1, "w1", run())));
         assertThat(swarm.state.tasks()).extracting(TaskEntry::id).containsExactly("u");
-        assertThat(swarm.service("s").settings()).containsOnlyKeys(ServiceEntry.RUN);
+        assertThat(swarm.service("s").settings()).containsOnlyKeys(ServiceKeys.RUN);
     }
 
     private PlanTasks plan(UpdateService update, TaskEntry... started) {

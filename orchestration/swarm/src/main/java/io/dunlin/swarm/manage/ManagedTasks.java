@@ -3,6 +3,7 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Revision;
@@ -104,7 +105,7 @@ final class ManagedTasks {
 
     /** Returns a placeholder without a node for each pending slot. Its ID has the length and alphabet of a task's. */
     private static Stream<TaskEntry> pending(ClusterState state, ServiceEntry service, Summary summary) {
-        String run = service.settings().getOrDefault(ServiceEntry.RUN, "");
+        String run = service.settings().getOrDefault(ServiceKeys.RUN, "");
         return summary.pendingSlots().stream()
                 .distinct()
                 .map(slot -> new TaskEntry(
@@ -174,7 +175,7 @@ final class ManagedTasks {
         boolean isOfEarlierRun = task.phase() == TaskPhase.ENDED
                 && ServiceTasks.isJob(service.settings())
                 && task.createdMillis() < Progress.changedMillis(service.settings());
-        return task.run().equals(service.settings().get(ServiceEntry.RUN)) && !isOfEarlierRun;
+        return task.run().equals(service.settings().get(ServiceKeys.RUN)) && !isOfEarlierRun;
     }
 
     /** Derives an index that grows whenever the task enters another phase or is told to stop. */

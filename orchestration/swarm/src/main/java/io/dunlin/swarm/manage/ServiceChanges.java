@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -155,7 +156,7 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** Applies a task specification in its stored form, the scheduling settings and any registry credentials. */
     private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, ServiceDefinition service) throws IOException {
-        Optional<String> secret = Optional.ofNullable(entry.settings().get(ServiceEntry.CREDENTIALS));
+        Optional<String> secret = Optional.ofNullable(entry.settings().get(ServiceKeys.CREDENTIALS));
         Optional<RegistryCredentials> credentials = service.registryCredentials();
         if (credentials.isPresent()) {
             if (spec.kind().equals(TaskSpec.PROGRAM)) {
@@ -164,21 +165,21 @@ record ServiceChanges(ClusterMember member, Host host) {
             }
             secret = Optional.of(new ManagedSecrets(member, host).store(credentials.get(), secret));
         }
-        String stored = entry.settings().get(ServiceEntry.RUN);
+        String stored = entry.settings().get(ServiceKeys.RUN);
         ServiceTasks tasks = stored == null
                 ? TaskSettings.of(spec, service.replicas(), secret.isPresent())
                 : TaskSettings.update(stored, spec, service.replicas(), secret.isPresent());
         var settings =
                 new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
-        secret.ifPresent(name -> settings.put(ServiceEntry.CREDENTIALS, name));
-        String previous = settings.get(ServiceEntry.PREVIOUS_CREDENTIALS);
+        secret.ifPresent(name -> settings.put(ServiceKeys.CREDENTIALS, name));
+        String previous = settings.get(ServiceKeys.PREVIOUS_CREDENTIALS);
         if (credentials.isPresent()
                 && previous != null
                 && tasks.run().equals(stored)
                 && new ManagedSecrets(member, host)
                         .areFor(previous, credentials.get().server())) {
             // The password has been rotated, so a rollback must not restore the old one.
-            settings.put(ServiceEntry.PREVIOUS_CREDENTIALS, secret.orElseThrow());
+            settings.put(ServiceKeys.PREVIOUS_CREDENTIALS, secret.orElseThrow());
         }
         return entry.settings(settings);
     }

@@ -1,6 +1,7 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -44,7 +45,7 @@ record StoredService(
         ServiceSpec spec =
                 read(() -> ServiceSettings.requestedSpec(service), () -> ServiceSpec.named(service.name()), errors);
         List<PublishedPort> published = read(() -> List.copyOf(PublishedPorts.of(service)), List::of, errors);
-        Optional<TaskSpec> tasks = Optional.ofNullable(service.settings().get(ServiceEntry.RUN))
+        Optional<TaskSpec> tasks = Optional.ofNullable(service.settings().get(ServiceKeys.RUN))
                 .map(run -> read(() -> TaskSettings.read(run), () -> UNREADABLE, errors));
         int count = (int) ServiceTasks.count(service, 0);
         Replicas replicas = tasks.isEmpty()

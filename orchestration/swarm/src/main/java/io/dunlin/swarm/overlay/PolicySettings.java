@@ -1,6 +1,7 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import java.util.List;
@@ -26,8 +27,8 @@ public final class PolicySettings {
     public static SortedMap<String, String> with(Map<String, String> settings, AccessPolicy policy) {
         var after = new TreeMap<>(settings);
         String rules = policy.rules().stream().map(AccessRule::toString).collect(Collectors.joining(","));
-        after.compute(ServiceEntry.ALLOW_FROM, (_, _) -> policy.isOpen() ? null : rules);
-        after.compute(ServiceEntry.ALLOW_MODE, (_, _) -> policy.isAudit() ? AUDIT : null);
+        after.compute(ServiceKeys.ALLOW_FROM, (_, _) -> policy.isOpen() ? null : rules);
+        after.compute(ServiceKeys.ALLOW_MODE, (_, _) -> policy.isAudit() ? AUDIT : null);
         return after;
     }
 
@@ -41,7 +42,7 @@ public final class PolicySettings {
             return AccessPolicy.OPEN;
         }
         try {
-            String mode = service.settings().getOrDefault(ServiceEntry.ALLOW_MODE, AUDIT);
+            String mode = service.settings().getOrDefault(ServiceKeys.ALLOW_MODE, AUDIT);
             if (!mode.equals(AUDIT)) {
                 throw new IllegalArgumentException("unknown mode \"" + mode + "\"");
             }
@@ -78,10 +79,10 @@ public final class PolicySettings {
 
     private static Stream<String> rules(ServiceEntry service) {
         return Stream.of(
-                service.settings().getOrDefault(ServiceEntry.ALLOW_FROM, "").split(",", -1));
+                service.settings().getOrDefault(ServiceKeys.ALLOW_FROM, "").split(",", -1));
     }
 
     private static AccessPolicy inMode(ServiceEntry service, AccessPolicy policy) {
-        return AUDIT.equals(service.settings().get(ServiceEntry.ALLOW_MODE)) ? policy.audit() : policy;
+        return AUDIT.equals(service.settings().get(ServiceKeys.ALLOW_MODE)) ? policy.audit() : policy;
     }
 }

@@ -1,5 +1,8 @@
 package io.dunlin.swarm.overlay;
 
+import static io.dunlin.cluster.state.ServiceKeys.Trait.SENT_TO_NODES;
+import static io.dunlin.cluster.state.ServiceKeys.declare;
+
 import io.dunlin.cluster.state.PublishedPort.Protocol;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PortOptions;
@@ -22,13 +25,13 @@ public final class PublishedPorts {
      * The settings key for the comma-separated host addresses, one per published port. An empty element means all
      * addresses.
      */
-    private static final String ADDRESSES = "publishedAt";
+    private static final String ADDRESSES = declare("publishedAt", SENT_TO_NODES);
 
     /**
      * The settings key for the semicolon-separated {@link PortOptions}, one per published port. An empty element means
      * no options.
      */
-    private static final String OPTIONS = "publishedWith";
+    private static final String OPTIONS = declare("publishedWith", SENT_TO_NODES);
 
     private PublishedPorts() {}
 

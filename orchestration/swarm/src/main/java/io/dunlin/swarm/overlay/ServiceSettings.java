@@ -1,5 +1,9 @@
 package io.dunlin.swarm.overlay;
 
+import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
+import static io.dunlin.cluster.state.ServiceKeys.Trait.SENT_TO_NODES;
+import static io.dunlin.cluster.state.ServiceKeys.declare;
+
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -23,16 +27,16 @@ import java.util.stream.Stream;
  * virtual IPs. All other settings are stored as a {@link ServiceJson}, which is opaque to the managers.
  */
 public final class ServiceSettings {
-    private static final String SPEC = "spec";
+    private static final String SPEC = declare("spec", SENT_TO_NODES);
 
     /** The key of the idle timeouts in milliseconds, which is absent for the defaults. Version 0.2.0 ignores it. */
-    private static final String TIMEOUTS = "timeouts";
+    private static final String TIMEOUTS = declare("timeouts", SENT_TO_NODES);
 
-    private static final String LABEL = "label.";
-    private static final String ANNOTATION = ServiceEntry.EXTENDED_PREFIX + "annotation.";
+    private static final String LABEL = declare("label.", SENT_TO_NODES);
+    private static final String ANNOTATION = declare("tasks.v7.annotation.", EXTENDED);
 
     /** Marks a service in VIP mode that has no virtual IP, because nothing could reach it. */
-    private static final String OMITS_VIP = ServiceEntry.EXTENDED_PREFIX + "omitsVip";
+    private static final String OMITS_VIP = declare("tasks.v7.omitsVip", EXTENDED);
 
     /** The JSON mapper. It ignores unknown fields, because a manager running a later version may have added some. */
     private static final JsonMapper JSON = JsonMapper.builder()

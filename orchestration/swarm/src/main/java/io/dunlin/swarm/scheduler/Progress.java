@@ -1,6 +1,9 @@
 package io.dunlin.swarm.scheduler;
 
-import io.dunlin.cluster.state.ServiceEntry;
+import static io.dunlin.cluster.state.ServiceKeys.Trait.BOOKKEEPING;
+import static io.dunlin.cluster.state.ServiceKeys.declare;
+
+import io.dunlin.cluster.state.ServiceKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,16 +41,16 @@ public final class Progress {
     public static final Comparator<String> SLOT_ORDER =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
-    private static final String PREFIX = "renewal.progress.";
+    private static final String PREFIX = declare("renewal.progress.", BOOKKEEPING);
     private static final String STAMP = PREFIX + "of";
 
     /** The keys that describe the slots rather than the specification, and therefore outlive it. */
     private static final Set<String> KEPT = Set.of(STAMP, PREFIX + SLOTS, PREFIX + VACATED);
 
-    private static final String CHANGED = "run.changedMillis";
+    private static final String CHANGED = declare("run.changedMillis", BOOKKEEPING);
 
     /** Marks a specification that a rollback has restored. It is never rolled back automatically. */
-    private static final String ROLLED_BACK = "renewal.wentBack";
+    private static final String ROLLED_BACK = declare("renewal.wentBack", BOOKKEEPING);
 
     private static final String RANGE = "..";
 
@@ -86,7 +89,7 @@ public final class Progress {
 
     private static String stamp(Map<String, String> settings) {
         return settings.getOrDefault(CHANGED, "0") + "/"
-                + settings.getOrDefault(ServiceEntry.RUN, "").hashCode();
+                + settings.getOrDefault(ServiceKeys.RUN, "").hashCode();
     }
 
     private static boolean isValid(Map<String, String> settings) {

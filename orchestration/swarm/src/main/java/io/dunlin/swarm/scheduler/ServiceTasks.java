@@ -1,7 +1,11 @@
 package io.dunlin.swarm.scheduler;
 
+import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
+import static io.dunlin.cluster.state.ServiceKeys.declare;
+
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import java.time.Duration;
 import java.util.Collections;
@@ -63,15 +67,15 @@ public record ServiceTasks(
      */
     private static final int MAX_TOTAL_SPEC_LENGTH = 16 << 20;
 
-    private static final String REPLICAS = "tasks.replicas";
-    private static final String CONSTRAINTS = "tasks.constraints";
-    private static final String SPREAD = "tasks.spread";
-    private static final String CPUS = "tasks.milliCpus";
-    private static final String MEMORY = "tasks.memoryBytes";
-    private static final String MAX_PER_NODE = "tasks.mostOnNode";
-    private static final String JOB = ServiceEntry.JOB;
-    private static final String MAX_CONCURRENT = "tasks.v7.maxConcurrent";
-    private static final String USES_DESCRIPTION = "tasks.v7.usesNodeDescription";
+    private static final String REPLICAS = declare("tasks.replicas");
+    private static final String CONSTRAINTS = declare("tasks.constraints");
+    private static final String SPREAD = declare("tasks.spread");
+    private static final String CPUS = declare("tasks.milliCpus");
+    private static final String MEMORY = declare("tasks.memoryBytes");
+    private static final String MAX_PER_NODE = declare("tasks.mostOnNode");
+    private static final String JOB = ServiceKeys.JOB;
+    private static final String MAX_CONCURRENT = declare("tasks.v7.maxConcurrent", EXTENDED);
+    private static final String USES_DESCRIPTION = declare("tasks.v7.usesNodeDescription", EXTENDED);
 
     /** What happens when more tasks fail than an update tolerates. */
     public enum FailureAction {
@@ -214,8 +218,8 @@ public record ServiceTasks(
 
     private static ServiceTasks read(Map<String, String> settings) {
         return new ServiceTasks(
-                settings.getOrDefault(ServiceEntry.RUN, ""),
-                settings.getOrDefault(ServiceEntry.KIND, ""),
+                settings.getOrDefault(ServiceKeys.RUN, ""),
+                settings.getOrDefault(ServiceKeys.KIND, ""),
                 (int) number(settings, REPLICAS),
                 lines(settings, CONSTRAINTS).stream().map(Constraint::parse).toList(),
                 lines(settings, SPREAD),
@@ -237,7 +241,7 @@ public record ServiceTasks(
 
     /** Writes everything except the task specification. A setting that needs format level 7 is omitted by default. */
     private void writeTo(Map<String, String> settings) {
-        settings.put(ServiceEntry.KIND, kind);
+        settings.put(ServiceKeys.KIND, kind);
         settings.put(REPLICAS, Integer.toString(replicas));
         settings.put(CONSTRAINTS, constraints.stream().map(Constraint::toString).collect(Collectors.joining("\n")));
         settings.put(SPREAD, String.join("\n", spread));
@@ -266,7 +270,7 @@ public record ServiceTasks(
             Progress.forgetSlots(after);
         }
         writeTo(after);
-        String previous = after.putIfAbsent(ServiceEntry.RUN, run);
+        String previous = after.putIfAbsent(ServiceKeys.RUN, run);
         if (run.equals(previous)) {
             UpdateProgress.resume(after, nowMillis);
         } else if (previous != null) {
@@ -284,7 +288,7 @@ public record ServiceTasks(
     }
 
     public static SortedMap<String, String> rollBack(SortedMap<String, String> settings, UpdateProgress progress) {
-        String run = settings.get(ServiceEntry.PREVIOUS_RUN);
+        String run = settings.get(ServiceKeys.PREVIOUS_RUN);
         if (run == null) {
             return Collections.emptySortedMap();
         }
@@ -293,7 +297,7 @@ public record ServiceTasks(
         replaceRun(after, run, progress);
         // The previous image may be in another registry. Without credentials of its own, it keeps the current ones.
         after.compute(
-                ServiceEntry.CREDENTIALS, (_, now) -> settings.getOrDefault(ServiceEntry.PREVIOUS_CREDENTIALS, now));
+                ServiceKeys.CREDENTIALS, (_, now) -> settings.getOrDefault(ServiceKeys.PREVIOUS_CREDENTIALS, now));
         return Collections.unmodifiableSortedMap(after);
     }
 
@@ -310,7 +314,7 @@ public record ServiceTasks(
             }
             String current = of(service).run();
             var settings = new TreeMap<>(previous.settings());
-            settings.put(ServiceEntry.RUN, current); // The progress is valid only together with this specification.
+            settings.put(ServiceKeys.RUN, current); // The progress is valid only together with this specification.
             if (of(service).isGlobal() != of(previous).isGlobal()) {
                 Progress.forgetSlots(settings);
             }
@@ -326,10 +330,10 @@ public record ServiceTasks(
     }
 
     private static void replaceRun(Map<String, String> settings, String run, UpdateProgress progress) {
-        settings.put(ServiceEntry.PREVIOUS_RUN, settings.getOrDefault(ServiceEntry.RUN, ""));
-        settings.put(ServiceEntry.RUN, run);
-        String credentials = settings.get(ServiceEntry.CREDENTIALS);
-        settings.compute(ServiceEntry.PREVIOUS_CREDENTIALS, (_, _) -> credentials);
+        settings.put(ServiceKeys.PREVIOUS_RUN, settings.getOrDefault(ServiceKeys.RUN, ""));
+        settings.put(ServiceKeys.RUN, run);
+        String credentials = settings.get(ServiceKeys.CREDENTIALS);
+        settings.compute(ServiceKeys.PREVIOUS_CREDENTIALS, (_, _) -> credentials);
         Progress.reset(settings, progress.startedMillis(), progress.state().isRollback());
         if (!settings.containsKey(JOB)) {
             progress.writeTo(settings);

@@ -1,5 +1,7 @@
 package io.dunlin.swarm.scheduler;
 
+import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
+import static io.dunlin.cluster.state.ServiceKeys.declare;
 import static io.dunlin.swarm.scheduler.ServiceTasks.number;
 
 import io.dunlin.swarm.scheduler.ServiceTasks.FailureAction;
@@ -13,12 +15,12 @@ import java.util.Optional;
  * level 7, so they are written only for values other than the default.
  */
 final class StoredPolicies {
-    private static final String PARALLELISM = "renewal.atATime";
-    private static final String DELAY = "renewal.pauseMillis";
-    private static final String START_FIRST = "renewal.isStartFirst";
-    private static final String ROLLBACK_ON_FAILURE = "renewal.isTakenBack";
-    private static final String UPDATE = "tasks.v7.update.";
-    private static final String ROLLBACK = "tasks.v7.rollback.";
+    private static final String PARALLELISM = declare("renewal.atATime");
+    private static final String DELAY = declare("renewal.pauseMillis");
+    private static final String START_FIRST = declare("renewal.isStartFirst");
+    private static final String ROLLBACK_ON_FAILURE = declare("renewal.isTakenBack");
+    private static final String UPDATE = declare("tasks.v7.update.", EXTENDED);
+    private static final String ROLLBACK = declare("tasks.v7.rollback.", EXTENDED);
 
     // The following keys are relative to UPDATE or ROLLBACK.
     private static final String MONITOR = "monitorMillis";

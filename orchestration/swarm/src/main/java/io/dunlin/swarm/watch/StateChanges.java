@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
@@ -119,12 +120,12 @@ final class StateChanges implements Consumer<ClusterState> {
     }
 
     private static String run(ServiceEntry service) {
-        return service.settings().getOrDefault(ServiceEntry.RUN, "");
+        return service.settings().getOrDefault(ServiceKeys.RUN, "");
     }
 
     /** Returns a service's image, or an empty string if it runs none. */
     private static String image(ServiceEntry service) {
-        if (!TaskSpec.IMAGE.equals(service.settings().get(ServiceEntry.KIND))) {
+        if (!TaskSpec.IMAGE.equals(service.settings().get(ServiceKeys.KIND))) {
             return "";
         }
         try {

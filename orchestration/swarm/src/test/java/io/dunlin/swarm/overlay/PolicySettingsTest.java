@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.node.AccessPolicy;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,9 +29,9 @@ class PolicySettingsTest {
 
     @Test
     void whatALaterVersionWroteFailsClosed() {
-        ServiceEntry partly = service(Map.of(ServiceEntry.ALLOW_FROM, "api,zone=eu"));
-        ServiceEntry wholly = service(Map.of(ServiceEntry.ALLOW_FROM, "zone=eu"));
-        ServiceEntry mode = service(Map.of(ServiceEntry.ALLOW_FROM, "api", ServiceEntry.ALLOW_MODE, "learn"));
+        ServiceEntry partly = service(Map.of(ServiceKeys.ALLOW_FROM, "api,zone=eu"));
+        ServiceEntry wholly = service(Map.of(ServiceKeys.ALLOW_FROM, "zone=eu"));
+        ServiceEntry mode = service(Map.of(ServiceKeys.ALLOW_FROM, "api", ServiceKeys.ALLOW_MODE, "learn"));
 
         assertThatThrownBy(() -> PolicySettings.read(partly)).hasMessageContaining("zone=eu");
         assertThatThrownBy(() -> PolicySettings.read(mode)).hasMessageContaining("learn");

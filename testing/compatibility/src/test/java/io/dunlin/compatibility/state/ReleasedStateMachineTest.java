@@ -17,6 +17,7 @@ import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
@@ -123,7 +124,7 @@ class ReleasedStateMachineTest {
         String secret = "secret" + random.nextInt(3);
         String run = run(random, mayBeExtended);
         var settings =
-                new TreeMap<>(Map.of(ServiceEntry.RUN, run, ServiceEntry.PREVIOUS_RUN, run(random, mayBeExtended)));
+                new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, run(random, mayBeExtended)));
         List<PublishedPort> ports = List.of(
                         new PublishedPort(PublishedPort.Protocol.TCP, random.nextInt(3) * 8000, 80, false))
                 .subList(0, random.nextInt(2));

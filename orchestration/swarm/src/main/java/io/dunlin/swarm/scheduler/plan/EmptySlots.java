@@ -1,7 +1,7 @@
 package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.EncodedTaskSpec;
-import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.Progress;
@@ -121,7 +121,7 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
                 .flatMap(slot -> plan.outdated(slot).stream())
                 .min(inspector.byValue())
                 .map(TaskEntry::run)
-                .or(() -> Optional.ofNullable(plan.settings.get(ServiceEntry.PREVIOUS_RUN)));
+                .or(() -> Optional.ofNullable(plan.settings.get(ServiceKeys.PREVIOUS_RUN)));
     }
 
     /** Returns whether a stopped task was still there when the service's specification was last replaced. */

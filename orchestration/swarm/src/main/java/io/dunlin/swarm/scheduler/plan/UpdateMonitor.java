@@ -1,6 +1,7 @@
 package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
@@ -44,7 +45,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         if (!isTolerable()) {
             if (plan.policy.isRollbackOnFailure()
                     && !isRollback
-                    && plan.settings.containsKey(ServiceEntry.PREVIOUS_RUN)) {
+                    && plan.settings.containsKey(ServiceKeys.PREVIOUS_RUN)) {
                 var rollback = new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0);
                 return Optional.of(rolledBack(rollback));
             }
@@ -70,8 +71,8 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                 : failed.settings(ServiceTasks.rollBack(failed.settings(), rollback));
         // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
         var settings = new TreeMap<>(restored.settings());
-        settings.remove(ServiceEntry.PREVIOUS_RUN);
-        settings.remove(ServiceEntry.PREVIOUS_CREDENTIALS);
+        settings.remove(ServiceKeys.PREVIOUS_RUN);
+        settings.remove(ServiceKeys.PREVIOUS_CREDENTIALS);
         ServiceVersions.forget(settings);
         return restored.settings(settings);
     }

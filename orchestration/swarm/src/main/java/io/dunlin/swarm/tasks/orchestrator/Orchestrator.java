@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
@@ -369,7 +370,7 @@ public final class Orchestrator implements AutoCloseable {
     private void logProgress(ServiceEntry before, ServiceEntry after) {
         Optional<UpdateProgress> progress = UpdateProgress.of(after);
         if (!Objects.equals(
-                before.settings().get(ServiceEntry.RUN), after.settings().get(ServiceEntry.RUN))) {
+                before.settings().get(ServiceKeys.RUN), after.settings().get(ServiceKeys.RUN))) {
             LOG.warn(
                     log,
                     "service " + after.name()

@@ -11,6 +11,7 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
@@ -141,7 +142,7 @@ class TaskPlannerTest {
         assertThat(UpdateProgress.of(paused).orElseThrow().state()).isEqualTo(UpdateProgress.State.PAUSED);
 
         var settings = new TreeMap<>(paused.settings());
-        settings.put(ServiceEntry.RUN, "v3");
+        settings.put(ServiceKeys.RUN, "v3");
         assertThat(swarm.ask(new Command.UpdateService("web", List.of(), settings)))
                 .isEqualTo(Outcome.DONE);
         swarm.settle();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
@@ -46,7 +46,7 @@ class RollingUpdateTest {
         assertThat(agents.progress().state()).isEqualTo(State.COMPLETED);
         assertThat(agents.progress().completedMillis() - agents.progress().startedMillis())
                 .isBetween(10_000L, 12_000L);
-        assertThat(swarm.service().settings().keySet()).noneMatch(key -> key.startsWith(ServiceEntry.EXTENDED_PREFIX));
+        assertThat(swarm.service().settings().keySet()).noneMatch(key -> key.startsWith(ServiceKeys.EXTENDED_PREFIX));
 
         swarm.updateService(TaskSpec.program("v2"), Replicas.of(3));
         assertThat(UpdateProgress.of(swarm.service())).isEmpty();
