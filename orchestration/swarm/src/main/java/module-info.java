@@ -14,9 +14,11 @@ module io.dunlin.swarm {
     exports io.dunlin.swarm.overlay to
             io.dunlin.daemon,
             io.dunlin.runners;
+    exports io.dunlin.swarm.service to
+            io.dunlin.daemon;
     exports io.dunlin.swarm.spec to
             io.dunlin.daemon;
 
-    opens io.dunlin.swarm.overlay to
+    opens io.dunlin.swarm.service to
             com.fasterxml.jackson.databind;
 }

@@ -8,7 +8,7 @@ import io.dunlin.lb.Strategy;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskOption;
-import io.dunlin.swarm.overlay.HealthCheckOptions;
+import io.dunlin.swarm.service.HealthCheckOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.overlay.HealthCheckOptions;
+import io.dunlin.swarm.service.HealthCheckOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -10,7 +10,7 @@ import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.overlay.ServiceJson;
+import io.dunlin.swarm.service.ServiceJson;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -29,8 +29,8 @@ import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.Progress;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -174,7 +174,7 @@ class GeneratedSpecsPropertyTest {
         return List.of(
                 // The scheduler records its progress, and releases the networks of stopped tasks, at any time.
                 state.services().stream()
-                        .map(each -> each.settings(new TreeMap<>(Progress.omit(each.settings())))
+                        .map(each -> each.settings(new TreeMap<>(ProgressCodec.omit(each.settings())))
                                 .attachments(each.attachments().subList(0, 1)))
                         .toList(),
                 List.copyOf(state.networks()),

@@ -53,7 +53,7 @@ import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.swarm.overlay.ServiceJson;
+import io.dunlin.swarm.service.ServiceJson;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;

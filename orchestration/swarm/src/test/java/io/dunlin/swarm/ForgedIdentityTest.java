@@ -37,9 +37,9 @@ import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.swarm.assembly.SystemHost;
-import io.dunlin.swarm.overlay.PolicySettings;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -247,9 +247,9 @@ class ForgedIdentityTest {
         NetworkEntry network = NetworkEntry.of("n", NETWORK);
         apply(new Command.CreateNetwork(isAttachable ? network : network.ingress()));
         for (String name : List.of("db", "api", "web")) {
-            ServiceEntry service = ServiceSettings.entry(name, "n", ServiceSpec.named(name));
+            ServiceEntry service = ServiceCodec.entry(name, "n", ServiceSpec.named(name));
             var settings = new TreeMap<>(
-                    PolicySettings.with(service.settings(), name.equals("db") ? RULES : AccessPolicy.OPEN));
+                    PolicyCodec.with(service.settings(), name.equals("db") ? RULES : AccessPolicy.OPEN));
             settings.put(ServiceKeys.RUN, "{}");
             apply(new Command.CreateService(service.settings(settings)));
         }
@@ -259,7 +259,7 @@ class ForgedIdentityTest {
         link.enforceRulesOn(node, _ -> {});
         honest = node.network(NetworkSpec.named(NETWORK));
         for (ServiceEntry service : manager.assignments().orElseThrow().view().services()) {
-            var _ = honest.service(ServiceSettings.spec(service));
+            var _ = honest.service(ServiceCodec.spec(service));
         }
         var _ = honest.attach(EndpointSpec.named("db.1.dbtask").sockets())
                 .serverSocketFactory()

@@ -26,11 +26,11 @@ import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.swarm.assembly.NetworkAgent;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.manage.ManagedSwarm;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -146,9 +146,9 @@ class InvalidServicesTest {
 
     /** Commits a service without validation, as release 0.2.0 did. */
     private void commit(String name, TaskSpec spec, int replicas, Map<String, String> overrides) throws IOException {
-        ServiceEntry entry = ServiceSettings.entry(name, part.network("backend").id(), ServiceSpec.named(name));
+        ServiceEntry entry = ServiceCodec.entry(name, part.network("backend").id(), ServiceSpec.named(name));
         var settings =
-                new TreeMap<>(TaskSettings.of(spec, Replicas.of(replicas)).applyTo(entry.settings(), 0));
+                new TreeMap<>(TaskCodec.of(spec, Replicas.of(replicas)).applyTo(entry.settings(), 0));
         settings.putAll(overrides);
         var _ = part.change(new Command.RaiseLevel(4));
         assertThat(part.change(new Command.CreateService(entry.settings(settings))))

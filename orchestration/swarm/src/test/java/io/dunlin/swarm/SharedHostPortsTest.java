@@ -18,10 +18,10 @@ import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.OfferedService;
-import io.dunlin.swarm.overlay.PublishedPorts;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmServices;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -44,14 +44,14 @@ class SharedHostPortsTest {
     private volatile Map<String, List<OfferedService>> offered = Map.of();
 
     private static ServiceEntry withoutTasks(String name, PublishedPort port) {
-        return PublishedPorts.set(
-                ServiceSettings.entry(name, SteppedSwarm.NETWORK, ServiceSpec.named(name)), List.of(port));
+        return PortCodec.set(
+                ServiceCodec.entry(name, SteppedSwarm.NETWORK, ServiceSpec.named(name)), List.of(port));
     }
 
     private static Command create(String name, PublishedPort port, int replicas) {
         ServiceEntry entry = withoutTasks(name, port);
         return new Command.CreateService(entry.settings(
-                TaskSettings.of(TaskSpec.program("web"), Replicas.of(replicas)).applyTo(entry.settings(), 0)));
+                TaskCodec.of(TaskSpec.program("web"), Replicas.of(replicas)).applyTo(entry.settings(), 0)));
     }
 
     private void offerCapacity(MemoryClusterMember node) {
@@ -154,11 +154,11 @@ class SharedHostPortsTest {
     /** Commits a plan that gives service "two" the port of "one", as a rollback does. Returns whether it did. */
     private boolean restoresPort(TaskEntry... started) {
         ServiceEntry two = swarm.read(state -> state.service("two")).orElseThrow();
-        var update = Command.UpdateService.ifUnchanged(two, PublishedPorts.set(two, List.of(ON_HOST)));
+        var update = Command.UpdateService.ifUnchanged(two, PortCodec.set(two, List.of(ON_HOST)));
         int plans = swarm.read(ClusterState::taskPlans);
         var plan = new Command.PlanTasks(plans, List.of(started), List.of(), new TreeMap<>(), List.of(update));
         swarm.commit(swarm.leader, plan);
-        return PublishedPorts.has(swarm.read(state -> state.service("two")).orElseThrow(), List.of(ON_HOST));
+        return PortCodec.has(swarm.read(state -> state.service("two")).orElseThrow(), List.of(ON_HOST));
     }
 
     @Test

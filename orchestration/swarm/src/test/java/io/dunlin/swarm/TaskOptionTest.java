@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.EncodedTaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ class TaskOptionTest {
     }
 
     private static <T> String normalized(TaskOption<T> option, String text) {
-        TaskSpec stored = TaskSettings.read(
-                TaskSettings.of(set(IMAGE, option, text), Replicas.of(1)).run());
+        TaskSpec stored = TaskCodec.read(
+                TaskCodec.of(set(IMAGE, option, text), Replicas.of(1)).run());
         return option.format(stored.get(option).orElseThrow());
     }
 
@@ -117,13 +117,13 @@ class TaskOptionTest {
     void aSpecificationOfVersion020KeepsItsTextAndItsImageIsNotCheckedUntilItChanges() {
         String stored = "{\"command\":[\"nginx\"],\"kind\":[\"image\"]}";
         TaskSpec same = IMAGE.set(TaskOption.INIT, true).set(TaskOption.INIT, false);
-        assertThat(TaskSettings.update(stored, same, Replicas.of(2)).run()).isEqualTo(stored);
-        assertThat(TaskSettings.readAssigned(stored).isSet(TaskOption.NO_HEALTHCHECK))
+        assertThat(TaskCodec.update(stored, same, Replicas.of(2)).run()).isEqualTo(stored);
+        assertThat(TaskCodec.readAssigned(stored).isSet(TaskOption.NO_HEALTHCHECK))
                 .isTrue();
 
         String changed =
-                TaskSettings.update(stored, IMAGE.again(), Replicas.of(2)).run();
-        assertThat(TaskSettings.readAssigned(changed)).isEqualTo(IMAGE.again());
+                TaskCodec.update(stored, IMAGE.again(), Replicas.of(2)).run();
+        assertThat(TaskCodec.readAssigned(changed)).isEqualTo(IMAGE.again());
         assertThat(EncodedTaskSpec.minLevel(changed)).isEqualTo(ClusterState.TASKS_LEVEL);
     }
 
@@ -132,9 +132,9 @@ class TaskOptionTest {
         Map.of("data", 7, "", 7, "{{.Task.Slot}}/data", 7, "share/data", 8, "_data", 8)
                 .forEach((name, level) -> {
                     TaskSpec spec = IMAGE.set(TaskOption.MOUNT, TaskMount.volume(name, "/data"));
-                    String run = TaskSettings.of(spec, Replicas.of(1)).run();
+                    String run = TaskCodec.of(spec, Replicas.of(1)).run();
                     assertThat(EncodedTaskSpec.minLevel(run)).as(name).isEqualTo(level);
-                    assertThat(TaskSettings.read(run)).isEqualTo(spec);
+                    assertThat(TaskCodec.read(run)).isEqualTo(spec);
                 });
     }
 
@@ -151,10 +151,10 @@ class TaskOptionTest {
                 .monitor(Duration.ofSeconds(9))
                 .failureAction(UpdatePolicy.FailureAction.ROLLBACK);
         Replicas replicas =
-                TaskSettings.replicas(TaskSettings.of(IMAGE, Replicas.of(2).update(update)));
+                TaskCodec.replicas(TaskCodec.of(IMAGE, Replicas.of(2).update(update)));
         assertThat(replicas.update()).isEqualTo(update);
         assertThat(replicas.rollback()).isEqualTo(update.failureAction(UpdatePolicy.FailureAction.PAUSE));
-        assertThat(TaskSettings.replicas(TaskSettings.of(IMAGE, replicas.rollback(UpdatePolicy.DEFAULT)))
+        assertThat(TaskCodec.replicas(TaskCodec.of(IMAGE, replicas.rollback(UpdatePolicy.DEFAULT)))
                         .rollback())
                 .isEqualTo(UpdatePolicy.DEFAULT);
     }

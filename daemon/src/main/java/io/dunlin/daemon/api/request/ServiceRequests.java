@@ -18,7 +18,7 @@ import io.dunlin.lb.Strategy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.overlay.ServiceJson;
+import io.dunlin.swarm.service.ServiceJson;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.agent.HostDescription;
 import io.dunlin.swarm.tasks.agent.HostResources;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
@@ -94,7 +94,7 @@ public final class SwarmAgent implements AutoCloseable {
      * is invalid.
      */
     public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
-        TaskRules.check(TaskSettings.of(oldSpec, oldReplicas), TaskSettings.of(newSpec, newReplicas));
+        TaskRules.check(TaskCodec.of(oldSpec, oldReplicas), TaskCodec.of(newSpec, newReplicas));
     }
 
     public Swarm swarm() {

@@ -25,7 +25,7 @@ import io.dunlin.swarm.overlay.LinkTunnels;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -296,7 +296,7 @@ public final class SwarmMembership implements Closeable {
         var tasks = new TreeMap<String, TaskSpec>();
         for (NodeView.Task task : view().tasks().orElse(List.of())) {
             try {
-                tasks.put(task.id(), TaskSettings.read(task.run()));
+                tasks.put(task.id(), TaskCodec.read(task.run()));
             } catch (IllegalArgumentException e) {
                 LOG.warn(settings.log(), "cannot read the settings of task " + task.id() + ": " + e.getMessage());
             }

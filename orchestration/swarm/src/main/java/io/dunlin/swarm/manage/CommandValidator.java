@@ -7,7 +7,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -80,16 +80,16 @@ final class CommandValidator {
             return Optional.of("cannot parse the settings of service " + service.name() + ": " + error);
         }
         Map<String, String> oldLabels =
-                state.service(service.id()).map(ServiceSettings::labels).orElse(Map.of());
-        Map<String, String> newLabels = ServiceSettings.labels(service);
+                state.service(service.id()).map(ServiceCodec::labels).orElse(Map.of());
+        Map<String, String> newLabels = ServiceCodec.labels(service);
         Optional<String> labels = TextRules.labels(oldLabels, newLabels).or(() -> rulesAsLabel(oldLabels, newLabels));
         if (labels.isPresent()) {
             return labels;
         }
-        String timeouts = ServiceSettings.timeouts(service);
+        String timeouts = ServiceCodec.timeouts(service);
         boolean setsTimeouts = !timeouts.isEmpty()
                 && !timeouts.equals(state.service(service.id())
-                        .map(ServiceSettings::timeouts)
+                        .map(ServiceCodec::timeouts)
                         .orElse(""));
         if (setsTimeouts && state.nodes().stream().anyMatch(node -> node.level() < ClusterState.EXTENDED_LEVEL)) {
             return Optional.of("service " + service.name()

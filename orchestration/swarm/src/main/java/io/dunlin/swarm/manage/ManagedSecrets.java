@@ -12,7 +12,7 @@ import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmSecret;
 import io.dunlin.swarm.TaskSecret;
-import io.dunlin.swarm.overlay.StoredCredentials;
+import io.dunlin.swarm.service.stored.CredentialsCodec;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -122,7 +122,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
      */
     String store(RegistryCredentials credentials, Optional<String> current) throws IOException {
         ClusterStore manager = member.requireManager();
-        byte[] content = StoredCredentials.write(credentials);
+        byte[] content = CredentialsCodec.write(credentials);
         if (content.length > SwarmSecret.MOST_BYTES) {
             throw new IllegalArgumentException("the registry credentials have " + content.length
                     + " bytes: the maximum is " + SwarmSecret.MOST_BYTES);
@@ -141,7 +141,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
         ClusterStore manager = member.requireManager();
         Optional<SecretEntry> stored = manager.read(state -> state.secrets().named(credentials));
         return stored.isPresent()
-                && StoredCredentials.read(manager.decrypt(stored.get()))
+                && CredentialsCodec.read(manager.decrypt(stored.get()))
                         .server()
                         .equalsIgnoreCase(server);
     }

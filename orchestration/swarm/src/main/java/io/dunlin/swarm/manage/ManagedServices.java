@@ -24,7 +24,7 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;

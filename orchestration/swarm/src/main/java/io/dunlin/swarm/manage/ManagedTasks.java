@@ -10,8 +10,8 @@ import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +174,7 @@ final class ManagedTasks {
     private static boolean isUpToDate(TaskEntry task, ServiceEntry service) {
         boolean isOfEarlierRun = task.phase() == TaskPhase.ENDED
                 && ServiceTasks.isJob(service.settings())
-                && task.createdMillis() < Progress.changedMillis(service.settings());
+                && task.createdMillis() < ProgressCodec.changedMillis(service.settings());
         return task.run().equals(service.settings().get(ServiceKeys.RUN)) && !isOfEarlierRun;
     }
 

@@ -3,9 +3,9 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.ServiceDefinition;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class ServiceCache {
 
     private static Optional<Instant> tasksChanged(ServiceEntry entry) {
         try {
-            return Optional.of(Progress.changedMillis(entry.settings()))
+            return Optional.of(ProgressCodec.changedMillis(entry.settings()))
                     .filter(millis -> millis != 0)
                     .map(Instant::ofEpochMilli);
         } catch (NumberFormatException _) {

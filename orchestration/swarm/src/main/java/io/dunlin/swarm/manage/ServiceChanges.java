@@ -19,14 +19,14 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.PolicySettings;
-import io.dunlin.swarm.overlay.PublishedPorts;
-import io.dunlin.swarm.overlay.ServiceJson;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.ServiceJson;
+import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -65,15 +65,15 @@ record ServiceChanges(ClusterMember member, Host host) {
         ClusterStore manager = member.requireManager();
         ServiceNetworks networks = networks();
         String own = networks.own(service).id();
-        ServiceEntry entry = PublishedPorts.set(
-                ServiceSettings.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
-        entry = ServiceSettings.withMode(
+        ServiceEntry entry = PortCodec.set(
+                ServiceCodec.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
+        entry = ServiceCodec.withMode(
                 withMetadata(entry, service),
                 service.spec().mode(),
                 !service.spec().vips().isEmpty() || networks.isReachable(service, own));
         if (service.tasks().isPresent()) {
             TaskSpec spec = networks.stored(service.tasks().get(), own, List.of());
-            TaskRules.check(TaskSettings.of(spec, service.replicas()));
+            TaskRules.check(TaskCodec.of(spec, service.replicas()));
             entry = withTasks(entry, spec, service);
         }
         Commits.commit(manager, new Command.CreateService(entry));
@@ -96,14 +96,14 @@ record ServiceChanges(ClusterMember member, Host host) {
             requireCompatible(before, after);
             ServiceEntry updated = withoutTaskChanges(entry, before, after);
             if (before.tasks().isEmpty()) {
-                return ServiceSettings.withMode(updated, after.spec().mode(), true);
+                return ServiceCodec.withMode(updated, after.spec().mode(), true);
             }
             TaskSpec old = before.tasks().get();
             TaskSpec spec = networks.stored(after.tasks().orElse(old), entry.network(), old.all(TaskOption.NETWORK));
-            TaskRules.check(ServiceTasks.of(entry), TaskSettings.of(spec, after.replicas()));
+            TaskRules.check(ServiceTasks.of(entry), TaskCodec.of(spec, after.replicas()));
             // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
             boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
-            return withTasks(ServiceSettings.withMode(updated, after.spec().mode(), needsVip), spec, after);
+            return withTasks(ServiceCodec.withMode(updated, after.spec().mode(), needsVip), spec, after);
         });
     }
 
@@ -131,9 +131,9 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     private static ServiceEntry withMetadata(ServiceEntry entry, ServiceDefinition service) {
-        SortedMap<String, String> settings = ServiceSettings.withAnnotations(
-                ServiceSettings.withLabels(entry.settings(), service.labels()), service.annotations());
-        return entry.settings(PolicySettings.with(settings, service.policy()));
+        SortedMap<String, String> settings = ServiceCodec.withAnnotations(
+                ServiceCodec.withLabels(entry.settings(), service.labels()), service.annotations());
+        return entry.settings(PolicyCodec.with(settings, service.policy()));
     }
 
     /** Applies the specification, ports, labels, annotations and policy. What is unchanged keeps its stored form. */
@@ -149,9 +149,9 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
         PublishedPort.check(after.spec(), after.published());
         if (!hasSameSpec) {
-            updated = updated.settings(ServiceSettings.withSpec(updated.settings(), after.spec()));
+            updated = updated.settings(ServiceCodec.withSpec(updated.settings(), after.spec()));
         }
-        return PublishedPorts.set(updated, after.published());
+        return PortCodec.set(updated, after.published());
     }
 
     /** Applies a task specification in its stored form, the scheduling settings and any registry credentials. */
@@ -167,8 +167,8 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
         String stored = entry.settings().get(ServiceKeys.RUN);
         ServiceTasks tasks = stored == null
-                ? TaskSettings.of(spec, service.replicas(), secret.isPresent())
-                : TaskSettings.update(stored, spec, service.replicas(), secret.isPresent());
+                ? TaskCodec.of(spec, service.replicas(), secret.isPresent())
+                : TaskCodec.update(stored, spec, service.replicas(), secret.isPresent());
         var settings =
                 new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
         secret.ifPresent(name -> settings.put(ServiceKeys.CREDENTIALS, name));
@@ -191,10 +191,10 @@ record ServiceChanges(ClusterMember member, Host host) {
     /** Replaces the published ports. Unlike {@link #update}, this does not resume a paused update. */
     void publish(String id, List<PublishedPort> published) throws IOException {
         commit(id, Optional.empty(), before -> {
-            ServiceSpec spec = ServiceSettings.requestedSpec(before);
+            ServiceSpec spec = ServiceCodec.requestedSpec(before);
             PublishedPort.check(spec, published);
             boolean needsVip = before.hasVip() || published.stream().anyMatch(port -> !port.isOnHost());
-            return PublishedPorts.set(ServiceSettings.withMode(before, spec.mode(), needsVip), published);
+            return PortCodec.set(ServiceCodec.withMode(before, spec.mode(), needsVip), published);
         });
     }
 
@@ -293,11 +293,11 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     private static boolean isSame(ServiceEntry one, ServiceEntry other) {
         return one.ports().equals(other.ports())
-                && Progress.omit(one.settings()).equals(Progress.omit(other.settings()));
+                && ProgressCodec.omit(one.settings()).equals(ProgressCodec.omit(other.settings()));
     }
 
     private static boolean isApplied(ServiceEntry change, ServiceEntry now) {
-        return now.settings().equals(change.settings()) && PublishedPorts.has(now, PublishedPorts.of(change));
+        return now.settings().equals(change.settings()) && PortCodec.has(now, PortCodec.of(change));
     }
 
     private void pause(Duration time) throws InterruptedIOException {

@@ -4,7 +4,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceSize;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.Map;
 import java.util.Optional;
 

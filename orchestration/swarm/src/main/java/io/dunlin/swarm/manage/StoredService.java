@@ -9,11 +9,11 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.overlay.PolicySettings;
-import io.dunlin.swarm.overlay.PublishedPorts;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,22 +43,22 @@ record StoredService(
     static StoredService read(ServiceEntry service) {
         var errors = new ArrayList<String>();
         ServiceSpec spec =
-                read(() -> ServiceSettings.requestedSpec(service), () -> ServiceSpec.named(service.name()), errors);
-        List<PublishedPort> published = read(() -> List.copyOf(PublishedPorts.of(service)), List::of, errors);
+                read(() -> ServiceCodec.requestedSpec(service), () -> ServiceSpec.named(service.name()), errors);
+        List<PublishedPort> published = read(() -> List.copyOf(PortCodec.of(service)), List::of, errors);
         Optional<TaskSpec> tasks = Optional.ofNullable(service.settings().get(ServiceKeys.RUN))
-                .map(run -> read(() -> TaskSettings.read(run), () -> UNREADABLE, errors));
+                .map(run -> read(() -> TaskCodec.read(run), () -> UNREADABLE, errors));
         int count = (int) ServiceTasks.count(service, 0);
         Replicas replicas = tasks.isEmpty()
                 ? Replicas.of(0)
-                : read(() -> TaskSettings.replicas(ServiceTasks.of(service)), () -> Replicas.of(count), errors);
+                : read(() -> TaskCodec.replicas(ServiceTasks.of(service)), () -> Replicas.of(count), errors);
         return new StoredService(
                 spec,
                 published,
                 tasks,
                 replicas,
-                ServiceSettings.labels(service),
-                ServiceSettings.annotations(service),
-                read(() -> PolicySettings.read(service), () -> PolicySettings.readablePart(service), errors),
+                ServiceCodec.labels(service),
+                ServiceCodec.annotations(service),
+                read(() -> PolicyCodec.read(service), () -> PolicyCodec.readablePart(service), errors),
                 errors.isEmpty() ? "" : errors.getFirst());
     }
 
@@ -77,7 +77,7 @@ record StoredService(
      * unreadable.
      */
     static TaskSpec task(String run) {
-        return read(() -> TaskSettings.read(run), () -> UNREADABLE, new ArrayList<>());
+        return read(() -> TaskCodec.read(run), () -> UNREADABLE, new ArrayList<>());
     }
 
     private static <T> T read(Supplier<T> part, Supplier<T> substitute, List<String> errors) {

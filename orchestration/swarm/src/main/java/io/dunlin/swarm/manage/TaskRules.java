@@ -4,9 +4,9 @@ import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.Constraint;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.Constraint;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.Templates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class TaskRules {
     private final List<String> violations = new ArrayList<>();
 
     private TaskRules(ServiceTasks tasks) {
-        TaskSpec spec = TaskSettings.read(tasks.run());
+        TaskSpec spec = TaskCodec.read(tasks.run());
         command(spec);
         environment(spec);
         paths(spec);

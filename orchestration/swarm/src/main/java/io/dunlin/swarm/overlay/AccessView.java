@@ -4,6 +4,8 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,9 +67,9 @@ final class AccessView {
 
     private static Service parse(ServiceEntry entry) {
         try {
-            return new Service(entry, PolicySettings.read(entry), "");
+            return new Service(entry, PolicyCodec.read(entry), "");
         } catch (IllegalStateException e) {
-            return new Service(entry, PolicySettings.readablePart(entry), FailureLog.describe(e));
+            return new Service(entry, PolicyCodec.readablePart(entry), FailureLog.describe(e));
         }
     }
 
@@ -95,7 +97,7 @@ final class AccessView {
         for (Service service : services.values()) {
             if (service.entry().isIn(id)) {
                 String name = service.entry().name().toLowerCase(Locale.ROOT);
-                Map<String, String> labels = ServiceSettings.labels(service.entry());
+                Map<String, String> labels = ServiceCodec.labels(service.entry());
                 network.policies().put(name, service.policy());
                 network.labels().compute(name, (_, _) -> labels.isEmpty() ? null : labels);
             }

@@ -4,6 +4,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,9 +30,9 @@ final class ServiceSpecCache {
                         service.name(),
                         service.hasVip(),
                         attachment.vips(),
-                        ServiceSettings.json(service),
-                        ServiceSettings.timeouts(service)),
-                _ -> ServiceSettings.spec(service.attachments(List.of(attachment))));
+                        ServiceCodec.json(service),
+                        ServiceCodec.timeouts(service)),
+                _ -> ServiceCodec.spec(service.attachments(List.of(attachment))));
     }
 
     /** Empties the cache once more than half of it is outdated. */

@@ -8,7 +8,8 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ public final class SwarmServices implements AutoCloseable {
             Map<String, String> skipped) {
         try {
             List<PublishedPort> all =
-                    attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of();
+                    attachment.network().equals(service.network()) ? PortCodec.of(service) : List.of();
             List<PublishedPort> ports = IntStream.range(0, all.size())
                     .filter(index -> !yielded.contains(service, index))
                     .mapToObj(all::get)

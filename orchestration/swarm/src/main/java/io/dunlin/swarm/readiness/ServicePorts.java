@@ -5,8 +5,8 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.RunningTask;
-import io.dunlin.swarm.overlay.PublishedPorts;
-import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCh
      * @throws IllegalStateException if this version cannot read the service's settings
      */
     public static ServicePorts of(ServiceEntry service) {
-        ServiceSpec spec = ServiceSettings.spec(service);
+        ServiceSpec spec = ServiceCodec.spec(service);
         return new ServicePorts(
                 targets(service, spec, IpProtocol.TCP),
                 targets(service, spec, IpProtocol.UDP),
@@ -59,7 +59,7 @@ public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCh
         Map<Integer, Integer> targets = spec.ports().stream()
                 .filter(port -> port.protocol() == protocol)
                 .collect(Collectors.toMap(ServicePort::port, ServicePort::target, (_, last) -> last));
-        Stream<Integer> published = PublishedPorts.of(service).stream()
+        Stream<Integer> published = PortCodec.of(service).stream()
                 .filter(port -> port.protocol() == protocol)
                 .map(port -> targets.getOrDefault(port.target(), port.target()));
         return Stream.concat(targets.values().stream(), published).collect(Collectors.toUnmodifiableSet());

@@ -1,7 +1,4 @@
-/**
- * The scheduler's inputs: the desired state and the progress of a service's tasks, as they are stored in its settings,
- * and the leader's observations.
- */
+/** What the scheduler knows in addition to the cluster state: the leader's observations, and the nodes' task kinds. */
 @NullMarked
 package io.dunlin.swarm.scheduler;
 

@@ -6,9 +6,9 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,10 +57,10 @@ public record Assignment(
             NodeView view, NodeView.Task task, ServiceEntry service, Origin origin, String node, NodeDescription host) {
         String name = task.name(service.name());
         TaskSpec spec = new Templates(
-                        new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
+                        new Templates.Service(service.id(), service.name(), ServiceCodec.labels(service)),
                         new Templates.Node(node, host.hostname(), host.os(), host.architecture()),
                         new Templates.Task(task.id(), name, task.slot()))
-                .expand(TaskSettings.readAssigned(task.run()));
+                .expand(TaskCodec.readAssigned(task.run()));
         rejectNul(spec);
         return new Assignment(
                 task.id(),

@@ -7,7 +7,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -34,7 +34,7 @@ public final class GrantedHostnames implements TaskHostnames {
             return Optional.empty(); // It would hide an external name from unrelated services.
         }
         try {
-            TaskSpec spec = TaskSettings.read(task.run());
+            TaskSpec spec = TaskCodec.read(task.run());
             if (spec.get(TaskOption.HOSTNAME).filter(UNRELIABLE.asPredicate()).isPresent()) {
                 return Optional.empty();
             }

@@ -3,7 +3,7 @@ package io.dunlin.swarm.tasks;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.swarm.RegistryCredentials;
-import io.dunlin.swarm.overlay.StoredCredentials;
+import io.dunlin.swarm.service.stored.CredentialsCodec;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class SecretCache {
         Optional<String> name = member.assignments().flatMap(latest -> credentialsName(latest.view(), taskId));
         return name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(StoredCredentials.read(get(name.get(), "the registry credentials")));
+                : Optional.of(CredentialsCodec.read(get(name.get(), "the registry credentials")));
     }
 
     private static Optional<String> credentialsName(NodeView view, String taskId) {

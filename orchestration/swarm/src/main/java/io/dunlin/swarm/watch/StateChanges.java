@@ -10,9 +10,9 @@ import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.watch.TrackedTable.Change;
 import java.time.Clock;
 import java.util.HashMap;
@@ -129,7 +129,7 @@ final class StateChanges implements Consumer<ClusterState> {
             return "";
         }
         try {
-            return TaskSettings.read(run(service)).command().getFirst();
+            return TaskCodec.read(run(service)).command().getFirst();
         } catch (RuntimeException _) {
             return ""; // The service reports its unreadable settings itself, and its event must not be lost.
         }

@@ -19,6 +19,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class SwarmAllocationsTest {
                 .withAllocation(VNI.value(), List.of())
                 .ingress()));
         apply(new Command.CreateService(
-                ServiceSettings.entry("s", "n", ServiceSpec.named("Web").port(80))));
+                ServiceCodec.entry("s", "n", ServiceSpec.named("Web").port(80))));
         apply(new Command.Attach("n", observer.node(), "ingress-observer", List.of()));
         apply(new Command.Attach("n", worker.node(), "ingress-worker", List.of()));
         workersAddress = IpamAddresses.ip(worker.assignments()
@@ -97,7 +98,7 @@ class SwarmAllocationsTest {
                 .getFirst()
                 .addresses()
                 .getFirst());
-        web = ServiceSettings.spec(
+        web = ServiceCodec.spec(
                 observer.assignments().orElseThrow().view().services().getFirst());
     }
 
@@ -158,7 +159,7 @@ class SwarmAllocationsTest {
 
         var shared = new Vni(5001);
         apply(new Command.CreateNetwork(NetworkEntry.of("m", "shared").withAllocation(shared.value(), List.of())));
-        apply(new Command.CreateService(ServiceSettings.entry("v", "m", ServiceSpec.named("managed"))));
+        apply(new Command.CreateService(ServiceCodec.entry("v", "m", ServiceSpec.named("managed"))));
         apply(new Command.Attach("m", observer.node(), "one", List.of()));
         apply(new Command.Attach("m", worker.node(), "two", List.of()));
         assertThat(allocations().mayDefine("worker", shared, own.vip("10.0.1.200")))
@@ -179,7 +180,7 @@ class SwarmAllocationsTest {
     void grantsAreRetainedUntilAnAddressOrATaskIsTakenAway() throws IOException {
         var _ = startTask();
         Allocations first = allocations();
-        apply(new Command.CreateService(ServiceSettings.entry("v", "n", ServiceSpec.named("other"))));
+        apply(new Command.CreateService(ServiceCodec.entry("v", "n", ServiceSpec.named("other"))));
         assertThat(allocations().retainsGrants(SwarmAllocations.NONE, "worker")).isFalse();
         assertThat(allocations().retainsGrants(first, "worker")).isTrue();
 

@@ -15,7 +15,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -49,7 +49,7 @@ class GrantedHostnamesTest {
                 "s",
                 2,
                 manager.node(),
-                TaskSettings.of(spec, Replicas.of(2)).run());
+                TaskCodec.of(spec, Replicas.of(2)).run());
         return manager.requireManager().read(state -> new GrantedHostnames().of(state, task, network));
     }
 

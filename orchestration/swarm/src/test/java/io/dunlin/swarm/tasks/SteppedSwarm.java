@@ -16,8 +16,8 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -73,7 +73,7 @@ public final class SteppedSwarm {
     }
 
     public void createService(TaskSpec spec, Replicas replicas) {
-        ServiceEntry entry = ServiceSettings.entry(SERVICE, NETWORK, ServiceSpec.named(SERVICE));
+        ServiceEntry entry = ServiceCodec.entry(SERVICE, NETWORK, ServiceSpec.named(SERVICE));
         commit(leader, new Command.CreateService(entry.settings(settings(entry, spec, replicas))));
     }
 
@@ -82,7 +82,7 @@ public final class SteppedSwarm {
     }
 
     private SortedMap<String, String> settings(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
-        return TaskSettings.of(spec, replicas)
+        return TaskCodec.of(spec, replicas)
                 .applyTo(entry.settings(), host.clock().millis());
     }
 

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.scheduler.placement;
 
-import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.swarm.scheduler.TaskKinds;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.Set;
 import java.util.stream.Collectors;
 

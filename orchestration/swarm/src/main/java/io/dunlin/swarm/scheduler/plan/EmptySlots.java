@@ -4,8 +4,8 @@ import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.scheduler.Progress;
 import io.dunlin.swarm.scheduler.placement.Candidate;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -114,7 +114,7 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
 
     /** Returns the specification that a paused update is replacing; empty for a rollback, which replaces a bad one. */
     private Optional<String> beforeUpdate() {
-        if (Progress.isRolledBack(plan.settings)) {
+        if (ProgressCodec.isRolledBack(plan.settings)) {
             return Optional.empty();
         }
         return plan.slots.values().stream()
@@ -126,7 +126,7 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
 
     /** Returns whether a stopped task was still there when the service's specification was last replaced. */
     static boolean hasEndedDuringUpdate(ServicePlan plan, TaskEntry task) {
-        return task.phase() != TaskPhase.ENDED || task.sinceMillis() >= Progress.changedMillis(plan.settings);
+        return task.phase() != TaskPhase.ENDED || task.sinceMillis() >= ProgressCodec.changedMillis(plan.settings);
     }
 
     /** Returns whether an outdated specification may get another task, and its secrets still exist. */

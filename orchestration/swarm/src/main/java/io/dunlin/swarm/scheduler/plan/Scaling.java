@@ -1,9 +1,9 @@
 package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.swarm.scheduler.Progress;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ record Scaling(ServicePlan plan) {
      */
     private void onePerReplica() {
         int replicas = plan.desired.replicas();
-        Set<String> keys = Progress.slots(plan.settings, Progress.SLOTS);
+        Set<String> keys = ProgressCodec.slots(plan.settings, ProgressCodec.SLOTS);
         keys.addAll(plan.finished);
         plan.slots.values().stream().filter(slot -> !slot.isEmpty()).forEach(slot -> keys.add(slot.key));
         if (!plan.round.state.isExtended()) { // The numbers are not stored, so a stopping task holds its slot.
@@ -70,7 +70,7 @@ record Scaling(ServicePlan plan) {
         plan.slots.keySet().retainAll(keys);
         boolean hasGaps = !kept.isEmpty() && kept.getLast().number != replicas;
         if (plan.round.state.isExtended()) {
-            Progress.putSlots(plan.settings, Progress.SLOTS, hasGaps ? keys : Set.of());
+            ProgressCodec.putSlots(plan.settings, ProgressCodec.SLOTS, hasGaps ? keys : Set.of());
         }
     }
 

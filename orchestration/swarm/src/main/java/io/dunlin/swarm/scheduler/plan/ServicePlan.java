@@ -4,13 +4,13 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.ServiceTasks.UpdateConfig;
-import io.dunlin.swarm.scheduler.UpdateProgress;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,12 +39,12 @@ final class ServicePlan {
     final TaskInspector inspector;
 
     /** The slots, by {@linkplain Slot#key key}. {@link Scaling} removes those that the service no longer needs. */
-    final SortedMap<String, Slot> slots = new TreeMap<>(Progress.SLOT_ORDER);
+    final SortedMap<String, Slot> slots = new TreeMap<>(ProgressCodec.SLOT_ORDER);
 
     /** A modifiable copy of the service's settings. */
     final SortedMap<String, String> settings;
 
-    // These sets of slots are stored in the settings; see Progress.
+    // These sets of slots are stored in the settings; see ProgressCodec.
     final Set<String> finished;
     final Set<String> succeeded;
     final Set<String> failed;
@@ -77,10 +77,10 @@ final class ServicePlan {
                 .flatMap(_ -> desired.rollbackConfig())
                 .orElse(desired.updateConfig());
         this.inspector = new TaskInspector(round, desired, policy);
-        this.finished = Progress.slots(settings, Progress.FINISHED);
-        this.succeeded = Progress.slots(settings, Progress.SUCCEEDED);
-        this.failed = Progress.slots(settings, Progress.FAILED);
-        this.vacated = Progress.slots(settings, Progress.VACATED);
+        this.finished = ProgressCodec.slots(settings, ProgressCodec.FINISHED);
+        this.succeeded = ProgressCodec.slots(settings, ProgressCodec.SUCCEEDED);
+        this.failed = ProgressCodec.slots(settings, ProgressCodec.FAILED);
+        this.vacated = ProgressCodec.slots(settings, ProgressCodec.VACATED);
         for (TaskEntry task : round.state.history(service)) {
             history.computeIfAbsent(key(task), _ -> new ArrayList<>()).add(task);
         }
@@ -347,11 +347,11 @@ final class ServicePlan {
             List.of(finished, succeeded, vacated)
                     .forEach(keys -> keys.removeIf(key -> !round.candidates.containsKey(key)));
         }
-        Progress.putSlots(settings, Progress.FINISHED, finished);
-        Progress.putSlots(settings, Progress.SUCCEEDED, succeeded);
-        Progress.putSlots(settings, Progress.FAILED, failed);
+        ProgressCodec.putSlots(settings, ProgressCodec.FINISHED, finished);
+        ProgressCodec.putSlots(settings, ProgressCodec.SUCCEEDED, succeeded);
+        ProgressCodec.putSlots(settings, ProgressCodec.FAILED, failed);
         if (round.state.isExtended()) { // Without a task history, an empty slot has nothing to continue.
-            Progress.putSlots(settings, Progress.VACATED, vacated);
+            ProgressCodec.putSlots(settings, ProgressCodec.VACATED, vacated);
         }
         return settings.equals(entry.settings()) ? entry : entry.settings(settings);
     }

@@ -4,10 +4,10 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -33,7 +33,7 @@ public record TaskCounts(int desired, int completed) {
         Set<String> succeeded;
         try {
             desired = ServiceTasks.of(service);
-            succeeded = Progress.slots(service.settings(), Progress.SUCCEEDED);
+            succeeded = ProgressCodec.slots(service.settings(), ProgressCodec.SUCCEEDED);
         } catch (IllegalArgumentException _) {
             return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
         }

@@ -5,11 +5,11 @@ import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.scheduler.Progress;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.ServiceTasks.FailureAction;
-import io.dunlin.swarm.scheduler.UpdateProgress;
-import io.dunlin.swarm.scheduler.UpdateProgress.State;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks.FailureAction;
+import io.dunlin.swarm.service.stored.UpdateProgress;
+import io.dunlin.swarm.service.stored.UpdateProgress.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         long now = plan.round.nowMillis;
         if (plan.progress().isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
             // A manager of release 0.2.0 has changed the specification, or an outdated task's node has returned.
-            plan.setProgress(UpdateProgress.started(Progress.isRolledBack(plan.settings), now));
+            plan.setProgress(UpdateProgress.started(ProgressCodec.isRolledBack(plan.settings), now));
         }
         if (!plan.isUpdating()) {
             return Optional.empty();

@@ -9,9 +9,9 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.readiness.ServicePorts;
 import io.dunlin.swarm.scheduler.TaskKinds;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.Assignment.Origin;
@@ -230,7 +230,7 @@ final class LocalTasks {
 
     private Optional<TaskRunner> runnerOf(NodeView.Task task) {
         try {
-            return runners.find(TaskSettings.read(task.run()).kind());
+            return runners.find(TaskCodec.read(task.run()).kind());
         } catch (IllegalArgumentException _) {
             return Optional.empty(); // The error was reported while the task was wanted.
         }

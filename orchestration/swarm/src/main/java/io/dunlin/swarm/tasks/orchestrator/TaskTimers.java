@@ -6,7 +6,7 @@ import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

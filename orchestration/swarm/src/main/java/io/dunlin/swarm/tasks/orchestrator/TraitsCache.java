@@ -2,8 +2,8 @@ package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.scheduler.TaskTraits;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class TraitsCache {
 
     private static TaskTraits parse(String run) {
         try {
-            TaskSpec spec = TaskSettings.read(run);
+            TaskSpec spec = TaskCodec.read(run);
             return new TaskTraits(
                     spec.kind(),
                     spec.restart() == TaskSpec.Restart.NONE,

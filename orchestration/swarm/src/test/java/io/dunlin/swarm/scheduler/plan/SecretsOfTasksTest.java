@@ -9,7 +9,7 @@ import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -16,7 +16,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -22,8 +22,8 @@ import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import io.dunlin.swarm.tasks.TaskAttachments;
@@ -286,7 +286,7 @@ final class ScriptedNode implements AutoCloseable {
     void assign(TaskSpec spec, ServiceSpec service, Replicas replicas) {
         swarm.createService(spec, replicas);
         change(service);
-        String run = TaskSettings.of(spec, replicas).run();
+        String run = TaskCodec.of(spec, replicas).run();
         plan(List.of(TaskEntry.of(TASK, SteppedSwarm.SERVICE, 1, member.node(), run)), List.of());
     }
 
@@ -299,7 +299,7 @@ final class ScriptedNode implements AutoCloseable {
         ServiceEntry service = swarm.service();
         var settings = new TreeMap<>(service.settings());
         settings.putAll(
-                ServiceSettings.entry(service.id(), service.network(), spec).settings());
+                ServiceCodec.entry(service.id(), service.network(), spec).settings());
         swarm.commit(swarm.leader, new Command.UpdateService(service.id(), List.of(), settings));
         time.settle();
     }

@@ -16,7 +16,7 @@ import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,7 +263,7 @@ class TaskReadinessTest {
         ports.add(new PublishedPort(PublishedPort.Protocol.TCP, 8080, 80, true));
         var settings = new TreeMap<>(service.settings());
         settings.putAll(
-                ServiceSettings.entry(service.id(), service.network(), spec).settings());
+                ServiceCodec.entry(service.id(), service.network(), spec).settings());
         node.swarm.commit(node.swarm.leader, new Command.UpdateService(service.id(), ports, settings));
         node.advance(2);
 

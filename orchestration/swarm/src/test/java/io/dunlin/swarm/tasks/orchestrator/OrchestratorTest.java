@@ -22,8 +22,8 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -79,7 +79,7 @@ class OrchestratorTest {
     private void runAgents() {
         for (MemoryClusterMember agent : agents) {
             for (TaskEntry task : swarm.tasks()) {
-                TaskPhase started = TaskSettings.read(task.run()).equals(BROKEN) ? TaskPhase.FAILED : TaskPhase.RUNNING;
+                TaskPhase started = TaskCodec.read(task.run()).equals(BROKEN) ? TaskPhase.FAILED : TaskPhase.RUNNING;
                 TaskPhase phase = task.isWanted() ? started : TaskPhase.ENDED;
                 if (task.node().equals(agent.node()) && task.phase() != phase) {
                     var report = new TaskReport(task.id(), phase, "");
@@ -100,7 +100,7 @@ class OrchestratorTest {
     /** Describes each task by its program and phase, in the order of the slots. */
     private List<String> tasks() {
         return swarm.tasks().stream()
-                .map(task -> TaskSettings.read(task.run()).command().getFirst() + " " + task.phase())
+                .map(task -> TaskCodec.read(task.run()).command().getFirst() + " " + task.phase())
                 .toList();
     }
 
@@ -112,7 +112,7 @@ class OrchestratorTest {
     }
 
     private TaskSpec desiredSpec() {
-        return TaskSettings.read(ServiceTasks.of(swarm.service()).run());
+        return TaskCodec.read(ServiceTasks.of(swarm.service()).run());
     }
 
     private static Replicas updatedOneByOne(Duration delay, boolean isStartFirst, boolean isRolledBack) {

@@ -9,8 +9,8 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.time.Duration;
 import java.util.List;
@@ -136,7 +136,7 @@ final class SchedulingHistory {
         } else if (action == 3) { // This also resumes a paused update.
             web = web.isOnEveryNode() ? web : web.count(1 + random.nextInt(4));
             swarm.deploy(
-                    WEB, TaskSettings.read(ServiceTasks.of(swarm.service(WEB)).run()), web);
+                    WEB, TaskCodec.read(ServiceTasks.of(swarm.service(WEB)).run()), web);
         } else {
             Behavior behavior = pick(Behavior.values());
             swarm.deploy(WEB, (behavior == Behavior.COMPLETES ? Behavior.CRASHES : behavior).spec(versions++), web);

@@ -4,10 +4,10 @@ import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.ServiceTasks;
-import io.dunlin.swarm.scheduler.UpdateProgress;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -171,7 +171,7 @@ final class SchedulingInvariants {
     }
 
     private static boolean isBad(String run) {
-        return Behavior.of(TaskSettings.read(run)).isBad();
+        return Behavior.of(TaskCodec.read(run)).isBad();
     }
 
     private boolean isDrained(TaskEntry task) {
@@ -227,7 +227,7 @@ final class SchedulingInvariants {
     /** Returns what is still missing from the desired state; empty if nothing is. */
     String divergence() {
         ServiceTasks web = ServiceTasks.of(swarm.service(WEB));
-        String version = String.join(" ", TaskSettings.read(web.run()).command());
+        String version = String.join(" ", TaskCodec.read(web.run()).command());
         int replicas = web.isGlobal() ? swarm.hosts.size() : web.replicas();
         List<SimulatedProcess> processes = swarm.processes(WEB);
         if (processes.size() != replicas

@@ -11,9 +11,9 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.UpdateProgress;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.Comparator;
@@ -125,7 +125,7 @@ final class ScriptedAgents {
     }
 
     private static String program(TaskEntry task) {
-        return TaskSettings.read(task.run()).command().getFirst();
+        return TaskCodec.read(task.run()).command().getFirst();
     }
 
     /** Returns the tasks that should run, by slot and then by program. */

@@ -15,9 +15,9 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.scheduler.UpdateProgress;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -151,8 +151,8 @@ final class SimulatedSwarm {
         boolean exists = read(state -> state.service(name).isPresent());
         ServiceEntry entry = exists
                 ? service(name)
-                : ServiceSettings.entry(name, NETWORK, ServiceSpec.named(name).port(80));
-        SortedMap<String, String> settings = TaskSettings.of(spec, replicas)
+                : ServiceCodec.entry(name, NETWORK, ServiceSpec.named(name).port(80));
+        SortedMap<String, String> settings = TaskCodec.of(spec, replicas)
                 .applyTo(entry.settings(), time.host.clock().millis());
         commit(
                 exists

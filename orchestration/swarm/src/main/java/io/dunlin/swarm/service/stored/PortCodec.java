@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.SENT_TO_NODES;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * Converts a service's published ports to and from the service's entry in the cluster state. The managers assign the
  * port numbers. Each port's host address and options are opaque to the managers and are interpreted only by the nodes.
  */
-public final class PublishedPorts {
+public final class PortCodec {
     /**
      * The settings key for the comma-separated host addresses, one per published port. An empty element means all
      * addresses.
@@ -33,7 +33,7 @@ public final class PublishedPorts {
      */
     private static final String OPTIONS = declare("publishedWith", SENT_TO_NODES);
 
-    private PublishedPorts() {}
+    private PortCodec() {}
 
     /** Returns a copy of the service with its published ports replaced. */
     public static ServiceEntry set(ServiceEntry service, List<PublishedPort> ports) {
@@ -41,7 +41,7 @@ public final class PublishedPorts {
         if (ports.stream().allMatch(port -> port.address() == null)) {
             settings.remove(ADDRESSES);
         } else {
-            settings.put(ADDRESSES, ports.stream().map(PublishedPorts::address).collect(Collectors.joining(",")));
+            settings.put(ADDRESSES, ports.stream().map(PortCodec::address).collect(Collectors.joining(",")));
         }
         if (ports.stream().allMatch(port -> port.options().equals(PortOptions.DEFAULT))) {
             settings.remove(OPTIONS);
@@ -50,7 +50,7 @@ public final class PublishedPorts {
                     OPTIONS,
                     ports.stream().map(port -> port.options().toString()).collect(Collectors.joining(";")));
         }
-        return service.publish(ports.stream().map(PublishedPorts::entry).toList())
+        return service.publish(ports.stream().map(PortCodec::entry).toList())
                 .settings(settings);
     }
 

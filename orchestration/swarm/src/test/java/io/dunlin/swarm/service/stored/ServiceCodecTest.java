@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class ServiceSettingsTest {
+class ServiceCodecTest {
     private static final ServiceSpec FULL = ServiceSpec.named("web")
             .vip("10.0.0.80")
             .port(ServicePort.parse("80:8080"))
@@ -22,7 +22,7 @@ class ServiceSettingsTest {
 
     private static String stored(ServiceSpec spec) {
         return String.valueOf(
-                ServiceSettings.entry("id", "network", spec).settings().get("spec"));
+                ServiceCodec.entry("id", "network", spec).settings().get("spec"));
     }
 
     @Test
@@ -32,7 +32,7 @@ class ServiceSettingsTest {
         assertThat(stored(FULL)).isEqualTo("""
                 {"name":"web","vips":["10.0.0.80"],"ports":["80:8080/tcp"],"mode":"vip","strategy":"least-flows","prefersLocal":true,\
                 "health":"tcp:8080","intervalMillis":5000,"timeoutMillis":2000,"retries":3}""");
-        assertThat(ServiceSettings.spec(ServiceSettings.entry("id", "network", FULL)))
+        assertThat(ServiceCodec.spec(ServiceCodec.entry("id", "network", FULL)))
                 .isEqualTo(FULL);
     }
 
@@ -41,7 +41,7 @@ class ServiceSettingsTest {
         var settings = new TreeMap<>(
                 Map.of("spec", "{\"name\":\"old\",\"vips\":[\"10.0.0.1\"],\"mode\":\"vip\",\"later\":{\"a\":1}}"));
         var entry = new ServiceEntry("id", "network", "web", false, List.of(), List.of(), settings);
-        assertThat(ServiceSettings.spec(entry))
+        assertThat(ServiceCodec.spec(entry))
                 .isEqualTo(ServiceSpec.named("web").dnsRoundRobin());
     }
 }

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.scheduler;
+package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.BOOKKEEPING;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore carry
  * a stamp of the specification that they describe, and are ignored if it does not match.
  */
-public final class Progress {
+public final class ProgressCodec {
     /** The slots that get no further task: theirs has completed, or may run only once. */
     public static final String FINISHED = "finished";
 
@@ -54,7 +54,7 @@ public final class Progress {
 
     private static final String RANGE = "..";
 
-    private Progress() {}
+    private ProgressCodec() {}
 
     /** Forgets the progress of the previous specification, after it has been replaced. */
     static void reset(Map<String, String> settings, long nowMillis, boolean isRollback) {

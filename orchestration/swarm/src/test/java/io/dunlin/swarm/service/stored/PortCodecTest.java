@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class PublishedPortsTest {
+class PortCodecTest {
     private static final ServiceEntry SERVICE = ServiceEntry.of("1", "2", "web");
 
     private static List<PublishedPort> ports(String... texts) {
@@ -24,15 +24,15 @@ class PublishedPortsTest {
                 "published=192.0.2.1:8081,target=80,proxy=v2,balancer=192.0.2.0/24,balancer=fd00::/64",
                 "[2001:db8::1]:8082:80",
                 "published=8083,target=80,snat=true");
-        ServiceEntry kept = PublishedPorts.set(SERVICE, ports);
-        assertThat(PublishedPorts.of(kept)).isEqualTo(ports);
-        assertThat(PublishedPorts.set(kept, ports("8080:80")).settings()).isEmpty();
+        ServiceEntry kept = PortCodec.set(SERVICE, ports);
+        assertThat(PortCodec.of(kept)).isEqualTo(ports);
+        assertThat(PortCodec.set(kept, ports("8080:80")).settings()).isEmpty();
     }
 
     @Test
     void aServiceHasWhatWasAskedForWhicheverNumberWasChosen() {
-        ServiceEntry kept = PublishedPorts.set(SERVICE, ports("published=30000,target=80,proxy=v1"));
-        assertThat(PublishedPorts.has(kept, ports("target=80,proxy=v1"))).isTrue();
-        assertThat(PublishedPorts.has(kept, ports("target=80"))).isFalse();
+        ServiceEntry kept = PortCodec.set(SERVICE, ports("published=30000,target=80,proxy=v1"));
+        assertThat(PortCodec.has(kept, ports("target=80,proxy=v1"))).isTrue();
+        assertThat(PortCodec.has(kept, ports("target=80"))).isFalse();
     }
 }

@@ -1,12 +1,12 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.swarm.RegistryCredentials;
 
 /** Converts registry credentials to and from the content of the secret that stores them. */
-public final class StoredCredentials {
-    private StoredCredentials() {}
+public final class CredentialsCodec {
+    private CredentialsCodec() {}
 
     public static byte[] write(RegistryCredentials credentials) {
         return new ByteWriter()

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service;
 
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.ServiceSpec;

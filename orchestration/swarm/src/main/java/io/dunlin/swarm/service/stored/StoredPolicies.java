@@ -1,11 +1,11 @@
-package io.dunlin.swarm.scheduler;
+package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
-import static io.dunlin.swarm.scheduler.ServiceTasks.number;
+import static io.dunlin.swarm.service.stored.ServiceTasks.number;
 
-import io.dunlin.swarm.scheduler.ServiceTasks.FailureAction;
-import io.dunlin.swarm.scheduler.ServiceTasks.UpdateConfig;
+import io.dunlin.swarm.service.stored.ServiceTasks.FailureAction;
+import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -13,8 +13,7 @@ import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
-import io.dunlin.swarm.scheduler.Constraint;
-import io.dunlin.swarm.scheduler.ServiceTasks;
+import io.dunlin.swarm.service.Constraint;
 import io.dunlin.swarm.spec.OptionKeys;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
  * and update policy. The task specification is stored as JSON that is opaque to the managers and is parsed by the
  * nodes.
  */
-public final class TaskSettings {
+public final class TaskCodec {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int MILLI = 1000;
 
@@ -38,7 +37,7 @@ public final class TaskSettings {
      */
     private static final String IMAGE_HEALTH = "imageHealth";
 
-    private TaskSettings() {}
+    private TaskCodec() {}
 
     /**
      * Converts a task specification and its scheduling settings to their cluster state representation.
@@ -129,7 +128,7 @@ public final class TaskSettings {
             replicas = replicas.spread(key);
         }
         replicas = tasks.rollbackConfig()
-                .map(TaskSettings::policy)
+                .map(TaskCodec::policy)
                 .map(replicas::rollback)
                 .orElse(replicas);
         return replicas.reserve(
@@ -150,7 +149,7 @@ public final class TaskSettings {
                 .toList();
         boolean hasOptions = spec.toMap().keySet().stream().anyMatch(key -> key.startsWith(OptionKeys.PREFIX));
         int level = hasOptions || hasCredentials ? ClusterState.EXTENDED_LEVEL : 0;
-        if (spec.all(TaskOption.MOUNT).stream().anyMatch(TaskSettings::hasPluginVolumeName)) {
+        if (spec.all(TaskOption.MOUNT).stream().anyMatch(TaskCodec::hasPluginVolumeName)) {
             level = ClusterState.VOLUME_NAMES_LEVEL;
         }
         var values = new TreeMap<>(spec.toMap());

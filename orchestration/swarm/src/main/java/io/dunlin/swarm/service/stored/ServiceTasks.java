@@ -1,4 +1,4 @@
-package io.dunlin.swarm.scheduler;
+package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
+import io.dunlin.swarm.service.Constraint;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -267,7 +268,7 @@ public record ServiceTasks(
     public SortedMap<String, String> applyTo(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
         if (isGlobal() != Integer.toString(GLOBAL).equals(settings.get(REPLICAS))) {
-            Progress.forgetSlots(after);
+            ProgressCodec.forgetSlots(after);
         }
         writeTo(after);
         String previous = after.putIfAbsent(ServiceKeys.RUN, run);
@@ -316,13 +317,13 @@ public record ServiceTasks(
             var settings = new TreeMap<>(previous.settings());
             settings.put(ServiceKeys.RUN, current); // The progress is valid only together with this specification.
             if (of(service).isGlobal() != of(previous).isGlobal()) {
-                Progress.forgetSlots(settings);
+                ProgressCodec.forgetSlots(settings);
             }
             if (!current.equals(of(previous).run())) {
                 return previous.settings(rollBack(settings, progress));
             }
             if (!isJob(settings)) {
-                Progress.put(settings, Progress.FAILED, "");
+                ProgressCodec.put(settings, ProgressCodec.FAILED, "");
                 progress.writeTo(settings);
             }
             return previous.settings(settings);
@@ -334,7 +335,7 @@ public record ServiceTasks(
         settings.put(ServiceKeys.RUN, run);
         String credentials = settings.get(ServiceKeys.CREDENTIALS);
         settings.compute(ServiceKeys.PREVIOUS_CREDENTIALS, (_, _) -> credentials);
-        Progress.reset(settings, progress.startedMillis(), progress.state().isRollback());
+        ProgressCodec.reset(settings, progress.startedMillis(), progress.state().isRollback());
         if (!settings.containsKey(JOB)) {
             progress.writeTo(settings);
         }

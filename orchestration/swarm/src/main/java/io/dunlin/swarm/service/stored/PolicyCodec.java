@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  * Converts a service's {@link AccessPolicy} to and from its settings in the cluster state. The policy is no part of the
  * task specification, so changing it replaces no task, and every node in the service's networks receives it.
  */
-public final class PolicySettings {
+public final class PolicyCodec {
     private static final String AUDIT = "audit";
 
     /** A policy needs at least one rule to deny anything. No packet of an endpoint has this source. */
     private static final AccessPolicy CLOSED = AccessPolicy.allowFrom("0.0.0.0/32");
 
-    private PolicySettings() {}
+    private PolicyCodec() {}
 
     /** Returns a copy of a service's settings with the policy replaced. An open policy leaves no trace. */
     public static SortedMap<String, String> with(Map<String, String> settings, AccessPolicy policy) {
@@ -63,7 +63,7 @@ public final class PolicySettings {
      */
     public static AccessPolicy readablePart(ServiceEntry service) {
         List<AccessRule> rules = rules(service)
-                .flatMap(PolicySettings::parseIfReadable)
+                .flatMap(PolicyCodec::parseIfReadable)
                 .limit(AccessPolicy.MAX_RULES)
                 .toList();
         return inMode(service, rules.isEmpty() ? CLOSED : AccessPolicy.of(rules));

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.scheduler;
+package io.dunlin.swarm.service;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeDescription;
@@ -59,7 +59,7 @@ public record Constraint(String key, boolean isEqual, String value) {
     }
 
     /** Returns whether an attribute is known only from the description that nodes report since format level 7. */
-    static boolean needsDescription(String key) {
+    public static boolean needsDescription(String key) {
         return key.equals(OS) || key.equals(ARCHITECTURE) || key.startsWith(ENGINE_LABELS);
     }
 

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class PolicySettingsTest {
+class PolicyCodecTest {
     private static ServiceEntry service(Map<String, String> settings) {
         return ServiceEntry.of("s", "n", "db").settings(new TreeMap<>(settings));
     }
@@ -20,11 +20,11 @@ class PolicySettingsTest {
         AccessPolicy policy =
                 AccessPolicy.allowFrom("api:5432/tcp", "label=team=ops").audit();
 
-        Map<String, String> stored = PolicySettings.with(Map.of(), policy);
+        Map<String, String> stored = PolicyCodec.with(Map.of(), policy);
 
         assertThat(stored).isEqualTo(Map.of("policy.allowFrom", "api:5432/tcp,label=team=ops", "policy.mode", "audit"));
-        assertThat(PolicySettings.read(service(stored))).isEqualTo(policy);
-        assertThat(PolicySettings.with(stored, AccessPolicy.OPEN)).isEmpty();
+        assertThat(PolicyCodec.read(service(stored))).isEqualTo(policy);
+        assertThat(PolicyCodec.with(stored, AccessPolicy.OPEN)).isEmpty();
     }
 
     @Test
@@ -33,10 +33,10 @@ class PolicySettingsTest {
         ServiceEntry wholly = service(Map.of(ServiceKeys.ALLOW_FROM, "zone=eu"));
         ServiceEntry mode = service(Map.of(ServiceKeys.ALLOW_FROM, "api", ServiceKeys.ALLOW_MODE, "learn"));
 
-        assertThatThrownBy(() -> PolicySettings.read(partly)).hasMessageContaining("zone=eu");
-        assertThatThrownBy(() -> PolicySettings.read(mode)).hasMessageContaining("learn");
-        assertThat(PolicySettings.readablePart(partly)).isEqualTo(AccessPolicy.allowFrom("api"));
-        assertThat(PolicySettings.readablePart(mode)).isEqualTo(AccessPolicy.allowFrom("api"));
-        assertThat(PolicySettings.readablePart(wholly).isOpen()).isFalse();
+        assertThatThrownBy(() -> PolicyCodec.read(partly)).hasMessageContaining("zone=eu");
+        assertThatThrownBy(() -> PolicyCodec.read(mode)).hasMessageContaining("learn");
+        assertThat(PolicyCodec.readablePart(partly)).isEqualTo(AccessPolicy.allowFrom("api"));
+        assertThat(PolicyCodec.readablePart(mode)).isEqualTo(AccessPolicy.allowFrom("api"));
+        assertThat(PolicyCodec.readablePart(wholly).isOpen()).isFalse();
     }
 }

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.EXTENDED;
 import static io.dunlin.cluster.state.ServiceKeys.Trait.SENT_TO_NODES;
@@ -13,6 +13,7 @@ import io.dunlin.ipam.Address;
 import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.service.ServiceJson;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * Converts a service to and from its entry in the cluster state. The managers interpret only the service's name and
  * virtual IPs. All other settings are stored as a {@link ServiceJson}, which is opaque to the managers.
  */
-public final class ServiceSettings {
+public final class ServiceCodec {
     private static final String SPEC = declare("spec", SENT_TO_NODES);
 
     /** The key of the idle timeouts in milliseconds, which is absent for the defaults. Version 0.2.0 ignores it. */
@@ -43,7 +44,7 @@ public final class ServiceSettings {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
-    private ServiceSettings() {}
+    private ServiceCodec() {}
 
     /**
      * Returns the cluster state entry for a new service.
@@ -144,7 +145,7 @@ public final class ServiceSettings {
         return new FlowTimeouts(all.get(0), all.get(1), all.get(2), all.get(3), all.get(4), all.get(5));
     }
 
-    static String json(ServiceEntry service) {
+    public static String json(ServiceEntry service) {
         return service.settings().getOrDefault(SPEC, "{}");
     }
 

@@ -1,4 +1,4 @@
-package io.dunlin.swarm.scheduler;
+package io.dunlin.swarm.service.stored;
 
 import io.dunlin.cluster.state.ServiceEntry;
 import java.util.Arrays;
@@ -48,16 +48,16 @@ public record UpdateProgress(State state, String message, long startedMillis, lo
     }
 
     public static Optional<UpdateProgress> read(Map<String, String> settings) {
-        String name = Progress.get(settings, STATE);
+        String name = ProgressCodec.get(settings, STATE);
         return Arrays.stream(State.values())
                 .filter(state -> state.name().equals(name))
                 .findFirst()
                 .map(state -> new UpdateProgress(
-                        state, Progress.get(settings, MESSAGE), time(settings, STARTED), time(settings, COMPLETED)));
+                        state, ProgressCodec.get(settings, MESSAGE), time(settings, STARTED), time(settings, COMPLETED)));
     }
 
     private static long time(Map<String, String> settings, String name) {
-        String text = Progress.get(settings, name);
+        String text = ProgressCodec.get(settings, name);
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
 
@@ -71,19 +71,19 @@ public record UpdateProgress(State state, String message, long startedMillis, lo
     static void resume(Map<String, String> settings, long nowMillis) {
         read(settings).ifPresent(progress -> {
             if (progress.state.isCompleted()) {
-                List.of(STATE, MESSAGE, STARTED, COMPLETED, Progress.FAILED)
-                        .forEach(name -> Progress.put(settings, name, ""));
+                List.of(STATE, MESSAGE, STARTED, COMPLETED, ProgressCodec.FAILED)
+                        .forEach(name -> ProgressCodec.put(settings, name, ""));
             } else if (progress.state.isPaused()) {
-                Progress.put(settings, Progress.FAILED, "");
+                ProgressCodec.put(settings, ProgressCodec.FAILED, "");
                 started(progress.state.isRollback(), nowMillis).writeTo(settings);
             }
         });
     }
 
     public void writeTo(Map<String, String> settings) {
-        Progress.put(settings, STATE, state.name());
-        Progress.put(settings, MESSAGE, message);
-        Progress.put(settings, STARTED, Long.toString(startedMillis));
-        Progress.put(settings, COMPLETED, completedMillis == 0 ? "" : Long.toString(completedMillis));
+        ProgressCodec.put(settings, STATE, state.name());
+        ProgressCodec.put(settings, MESSAGE, message);
+        ProgressCodec.put(settings, STARTED, Long.toString(startedMillis));
+        ProgressCodec.put(settings, COMPLETED, completedMillis == 0 ? "" : Long.toString(completedMillis));
     }
 }

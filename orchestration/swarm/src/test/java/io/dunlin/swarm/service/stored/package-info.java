@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.service.stored;
+
+import org.jspecify.annotations.NullMarked;
