@@ -30,6 +30,7 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,7 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -174,7 +175,7 @@ class GeneratedSpecsPropertyTest {
         return List.of(
                 // The scheduler records its progress, and releases the networks of stopped tasks, at any time.
                 state.services().stream()
-                        .map(each -> each.settings(new TreeMap<>(ProgressCodec.omit(each.settings())))
+                        .map(each -> ProgressCodec.omit(each)
                                 .attachments(each.attachments().subList(0, 1)))
                         .toList(),
                 List.copyOf(state.networks()),
@@ -234,7 +235,8 @@ class GeneratedSpecsPropertyTest {
     private void assertReloaded() {
         ClusterState reloaded = ClusterState.read(read(ClusterState::toBytes));
         assertThat(desiredState(reloaded)).isEqualTo(desiredState());
-        assertThat(TaskPlanner.plan(reloaded, Observed.NOTHING, () -> "id", 0).errors())
+        assertThat(TaskPlanner.plan(reloaded, new Observed(Set.of()), new ParsedServices(), () -> "id", 0)
+                        .errors())
                 .isEmpty();
     }
 

@@ -249,7 +249,8 @@ class ForgedIdentityTest {
         for (String name : List.of("db", "api", "web")) {
             ServiceEntry service = ServiceCodec.entry(name, "n", ServiceSpec.named(name));
             var settings = new TreeMap<>(
-                    PolicyCodec.with(service.settings(), name.equals("db") ? RULES : AccessPolicy.OPEN));
+                    PolicyCodec.with(service, name.equals("db") ? RULES : AccessPolicy.OPEN)
+                            .settings());
             settings.put(ServiceKeys.RUN, "{}");
             apply(new Command.CreateService(service.settings(settings)));
         }

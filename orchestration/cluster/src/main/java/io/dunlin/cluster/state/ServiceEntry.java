@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import static io.dunlin.cluster.state.ServiceKeys.ALLOW_FROM;
 import static io.dunlin.cluster.state.ServiceKeys.ALLOW_MODE;
 import static io.dunlin.cluster.state.ServiceKeys.CREDENTIALS;
+import static io.dunlin.cluster.state.ServiceKeys.JOB;
 import static io.dunlin.cluster.state.ServiceKeys.KIND;
 import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_CREDENTIALS;
 import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_RUN;
@@ -166,7 +167,8 @@ public record ServiceEntry(
                         .toBytes()));
     }
 
-    String run() {
+    /** Returns the encoded task specification, or an empty string if the service has no tasks. */
+    public String run() {
         return settings.getOrDefault(RUN, "");
     }
 
@@ -177,6 +179,14 @@ public record ServiceEntry(
     /** Returns whether the swarm runs tasks for this service. Otherwise its backends are attached manually. */
     public boolean hasTasks() {
         return settings.containsKey(RUN);
+    }
+
+    public boolean isJob() {
+        return settings.containsKey(JOB);
+    }
+
+    public boolean hasSettingsOf(ServiceEntry other) {
+        return settings.equals(other.settings);
     }
 
     /** Returns whether this is another service, and both publish the same fixed port in host mode. */

@@ -31,6 +31,13 @@ public record ServiceSize(long ownBytes, long previousBytes, long bytesPerTask) 
         return new ServiceSize(own, previous, run + TASK_OVERHEAD);
     }
 
+    /** Returns the total length of a service's settings, in characters. */
+    public static long characters(ServiceEntry service) {
+        return service.settings().entrySet().stream()
+                .mapToLong(each -> (long) each.getKey().length() + each.getValue().length())
+                .sum();
+    }
+
     /** Returns the stored size of a setting or label. */
     public static long bytes(Map.Entry<String, String> entry) {
         return bytes(entry.getKey()) + bytes(entry.getValue()) + SETTING_OVERHEAD;

@@ -6,8 +6,8 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
-import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
@@ -39,10 +39,13 @@ final class ServiceProblems {
     static List<Problem> of(ClusterState state, Set<String> down, long nowMillis) {
         Map<String, List<TaskEntry>> tasks =
                 state.tasks().stream().filter(TaskEntry::isWanted).collect(Collectors.groupingBy(TaskEntry::service));
+        List<ParsedService> services =
+                state.services().stream().map(ParsedService::new).toList();
         Map<String, String> unplaced =
-                TaskPlanner.plan(state, Observed.NOTHING, () -> "", nowMillis).waiting();
+                TaskPlanner.preview(state, services, Set.of(), nowMillis).waiting();
         var problems = new ArrayList<Problem>();
-        for (ServiceEntry service : state.services()) {
+        for (ParsedService parsed : services) {
+            ServiceEntry service = parsed.entry();
             if (!service.hasTasks()) {
                 continue;
             }
@@ -54,7 +57,7 @@ final class ServiceProblems {
             List<TaskEntry> own = tasks.getOrDefault(service.id(), List.of());
             ServiceTasks desired;
             try {
-                desired = ServiceTasks.of(service);
+                desired = parsed.desired();
             } catch (IllegalArgumentException e) {
                 problems.add(new Problem(
                         Problem.SERVICE, subject, cause.orElse("its settings cannot be read: " + e.getMessage())));

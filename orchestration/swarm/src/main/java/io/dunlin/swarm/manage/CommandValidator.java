@@ -7,6 +7,8 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import java.util.HashSet;
 import java.util.Map;
@@ -75,9 +77,9 @@ final class CommandValidator {
     }
 
     private static Optional<String> service(ClusterState state, ServiceEntry service) {
-        String error = StoredService.read(service).error();
-        if (!error.isEmpty()) {
-            return Optional.of("cannot parse the settings of service " + service.name() + ": " + error);
+        Optional<String> error = new ParsedService(service).failure().map(FailureLog::describe);
+        if (error.isPresent()) {
+            return Optional.of("cannot parse the settings of service " + service.name() + ": " + error.get());
         }
         Map<String, String> oldLabels =
                 state.service(service.id()).map(ServiceCodec::labels).orElse(Map.of());

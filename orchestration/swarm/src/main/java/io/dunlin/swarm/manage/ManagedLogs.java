@@ -8,6 +8,7 @@ import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.logs.LogRequest;
 import io.dunlin.swarm.tasks.logs.OutputRequest;
 import java.io.IOException;
@@ -47,7 +48,9 @@ record ManagedLogs(ClusterMember member) {
         if (response.length > 0 && !isOldNode) {
             return request.page(response);
         }
-        boolean isProgram = StoredService.task(task.run()).kind().equals(TaskSpec.PROGRAM);
+        boolean isProgram = TaskCodec.tryRead(task.run())
+                .filter(spec -> spec.kind().equals(TaskSpec.PROGRAM))
+                .isPresent();
         if (!query.cursor().isEmpty() || (isProgram && !isOldNode)) {
             return new LogPage(List.of(), query.cursor(), false); // The task has not started, or its log is gone.
         }

@@ -24,6 +24,10 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
+import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ParsedServices;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -42,7 +46,9 @@ import org.jspecify.annotations.Nullable;
  * Lists and removes the services of a swarm. Their specifications come from the cluster state. Their
  * backends come from the local node, which knows them only for the networks that it has joined.
  */
-record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries summaries, ServiceCache cache) {
+record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries summaries, ParsedServices cache) {
+    private static final Replicas NO_REPLICAS = Replicas.of(0);
+
     /** An immutable snapshot of a service. */
     private record ServiceSnapshot(
             String id,
@@ -162,8 +168,9 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
         String network = networkNames.apply(service.network());
         Optional<ServiceStatus> seen = Optional.ofNullable(joined.get(network))
                 .flatMap(overlay -> overlay.services().status(service.name()));
-        ServiceCache.Parsed parsed = cache.get(service);
-        StoredService stored = parsed.stored();
+        ParsedService parsed = cache.get(service);
+        ServiceDefinition stored = parsed.definition();
+        Optional<String> error = parsed.failure().map(FailureLog::describe).map(ParsedService::unreadable);
         Summary summary = listed.summary();
         return new ServiceSnapshot(
                 service.id(),
@@ -174,22 +181,32 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                         .orElse(List.of()),
                 seen.map(ServiceStatus::backends).orElse(List.of()),
                 stored.tasks(),
-                stored.replicas(),
+                service.hasTasks() ? stored.replicas() : NO_REPLICAS,
                 summary.running(),
-                parsed.error().isEmpty() ? summary.waitsFor() : parsed.error(),
-                parsed.error(),
+                error.orElse(summary.waitsFor()),
+                error.orElse(""),
                 service.attachments().stream()
                         .map(each -> describe(each, networkNames.apply(each.network())))
                         .toList(),
                 stored.labels(),
                 summary.counts().desired(),
                 summary.counts().completed(),
-                parsed.progress().map(ManagedServices::describe),
+                UpdateProgress.of(service).map(ManagedServices::describe),
                 stored.annotations(),
                 RevisionCheck.describe(listed.revision()),
                 parsed.previous().map(previous -> previous.network(networkNames.apply(listed.previousNetwork()))),
-                parsed.tasksChanged(),
+                tasksChanged(service),
                 stored.policy());
+    }
+
+    private static Optional<Instant> tasksChanged(ServiceEntry service) {
+        try {
+            return Optional.of(ProgressCodec.changedMillis(service))
+                    .filter(millis -> millis != 0)
+                    .map(Instant::ofEpochMilli);
+        } catch (NumberFormatException _) {
+            return Optional.empty(); // The scheduler reports such a service.
+        }
     }
 
     private static SwarmService.Network describe(ServiceEntry.Attachment attachment, String network) {

@@ -3,20 +3,19 @@ package io.dunlin.swarm.manage;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
-import java.util.WeakHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -37,9 +35,7 @@ final class ManagedTasks {
 
     private final ClusterMember member;
     private final TaskSummaries summaries;
-
-    /** The parsed specifications. An entry lasts for as long as the cluster state refers to its text. */
-    private final Map<String, TaskSpec> specs = Collections.synchronizedMap(new WeakHashMap<>());
+    private final ParsedServices parsed;
 
     /** An immutable snapshot of a task. */
     private record TaskSnapshot(
@@ -70,9 +66,10 @@ final class ManagedTasks {
     private record Listed(
             TaskEntry task, Optional<ServiceEntry> service, String node, Map<String, List<IpAddress>> addresses) {}
 
-    ManagedTasks(ClusterMember member, TaskSummaries summaries) {
+    ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedServices parsed) {
         this.member = member;
         this.summaries = summaries;
+        this.parsed = parsed;
     }
 
     List<SwarmTask> current(String service) throws IOException {
@@ -105,7 +102,6 @@ final class ManagedTasks {
 
     /** Returns a placeholder without a node for each pending slot. Its ID has the length and alphabet of a task's. */
     private static Stream<TaskEntry> pending(ClusterState state, ServiceEntry service, Summary summary) {
-        String run = service.settings().getOrDefault(ServiceKeys.RUN, "");
         return summary.pendingSlots().stream()
                 .distinct()
                 .map(slot -> new TaskEntry(
@@ -116,7 +112,7 @@ final class ManagedTasks {
                         service.id(),
                         slot,
                         "",
-                        run,
+                        service.run(),
                         true,
                         TaskPhase.ASSIGNED,
                         summary.waitsFor(),
@@ -151,7 +147,7 @@ final class ManagedTasks {
                 service + "." + (task.slot() == 0 ? listed.node() : task.slot()),
                 service,
                 listed.node(),
-                specs.computeIfAbsent(task.run(), StoredService::task),
+                parsed.task(task.run()).orElse(ParsedService.UNREADABLE_TASK),
                 state(task),
                 Instant.ofEpochMilli(task.sinceMillis()),
                 task.text(),
@@ -173,9 +169,9 @@ final class ManagedTasks {
     /** A job can return to an earlier specification. The tasks that have ended by then belong to the earlier run. */
     private static boolean isUpToDate(TaskEntry task, ServiceEntry service) {
         boolean isOfEarlierRun = task.phase() == TaskPhase.ENDED
-                && ServiceTasks.isJob(service.settings())
-                && task.createdMillis() < ProgressCodec.changedMillis(service.settings());
-        return task.run().equals(service.settings().get(ServiceKeys.RUN)) && !isOfEarlierRun;
+                && service.isJob()
+                && task.createdMillis() < ProgressCodec.changedMillis(service);
+        return service.hasTasks() && task.run().equals(service.run()) && !isOfEarlierRun;
     }
 
     /** Derives an index that grows whenever the task enters another phase or is told to stop. */

@@ -9,7 +9,6 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -20,7 +19,8 @@ import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.ServiceJson;
-import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.CredentialsCodec;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.PortCodec;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.ServiceCodec;
@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -68,7 +67,7 @@ record ServiceChanges(ClusterMember member, Host host) {
         ServiceEntry entry = PortCodec.set(
                 ServiceCodec.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
         entry = ServiceCodec.withMode(
-                withMetadata(entry, service),
+                ServiceCodec.withMetadata(entry, service),
                 service.spec().mode(),
                 !service.spec().vips().isEmpty() || networks.isReachable(service, own));
         if (service.tasks().isPresent()) {
@@ -89,7 +88,8 @@ record ServiceChanges(ClusterMember member, Host host) {
     void update(String id, Optional<RevisionCheck> check, UnaryOperator<ServiceDefinition> change) throws IOException {
         commit(id, check, entry -> {
             ServiceNetworks networks = networks();
-            ServiceDefinition before = StoredService.read(entry).definition().network(networks.nameOf(entry.network()));
+            var parsed = new ParsedService(entry);
+            ServiceDefinition before = parsed.definition().network(networks.nameOf(entry.network()));
             ServiceDefinition after = change.apply(before.tasks()
                     .map(spec -> before.tasks(networks.listed(spec, entry.network())))
                     .orElse(before));
@@ -100,7 +100,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             }
             TaskSpec old = before.tasks().get();
             TaskSpec spec = networks.stored(after.tasks().orElse(old), entry.network(), old.all(TaskOption.NETWORK));
-            TaskRules.check(ServiceTasks.of(entry), TaskCodec.of(spec, after.replicas()));
+            TaskRules.check(parsed.desired(), TaskCodec.of(spec, after.replicas()));
             // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
             boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
             return withTasks(ServiceCodec.withMode(updated, after.spec().mode(), needsVip), spec, after);
@@ -130,16 +130,10 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
     }
 
-    private static ServiceEntry withMetadata(ServiceEntry entry, ServiceDefinition service) {
-        SortedMap<String, String> settings = ServiceCodec.withAnnotations(
-                ServiceCodec.withLabels(entry.settings(), service.labels()), service.annotations());
-        return entry.settings(PolicyCodec.with(settings, service.policy()));
-    }
-
     /** Applies the specification, ports, labels, annotations and policy. What is unchanged keeps its stored form. */
     private static ServiceEntry withoutTaskChanges(
             ServiceEntry entry, ServiceDefinition before, ServiceDefinition after) {
-        ServiceEntry updated = withMetadata(entry, after);
+        ServiceEntry updated = ServiceCodec.withMetadata(entry, after);
         // A specification without virtual IPs keeps the allocated ones.
         ServiceJson old = ServiceJson.of(before.spec()).withoutVips();
         boolean hasSameSpec = ServiceJson.of(after.spec()).withoutVips().equals(old)
@@ -149,14 +143,14 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
         PublishedPort.check(after.spec(), after.published());
         if (!hasSameSpec) {
-            updated = updated.settings(ServiceCodec.withSpec(updated.settings(), after.spec()));
+            updated = ServiceCodec.withSpec(updated, after.spec());
         }
         return PortCodec.set(updated, after.published());
     }
 
     /** Applies a task specification in its stored form, the scheduling settings and any registry credentials. */
     private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, ServiceDefinition service) throws IOException {
-        Optional<String> secret = Optional.ofNullable(entry.settings().get(ServiceKeys.CREDENTIALS));
+        Optional<String> secret = CredentialsCodec.current(entry);
         Optional<RegistryCredentials> credentials = service.registryCredentials();
         if (credentials.isPresent()) {
             if (spec.kind().equals(TaskSpec.PROGRAM)) {
@@ -165,23 +159,21 @@ record ServiceChanges(ClusterMember member, Host host) {
             }
             secret = Optional.of(new ManagedSecrets(member, host).store(credentials.get(), secret));
         }
-        String stored = entry.settings().get(ServiceKeys.RUN);
-        ServiceTasks tasks = stored == null
-                ? TaskCodec.of(spec, service.replicas(), secret.isPresent())
-                : TaskCodec.update(stored, spec, service.replicas(), secret.isPresent());
-        var settings =
-                new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
-        secret.ifPresent(name -> settings.put(ServiceKeys.CREDENTIALS, name));
-        String previous = settings.get(ServiceKeys.PREVIOUS_CREDENTIALS);
-        if (credentials.isPresent()
-                && previous != null
-                && tasks.run().equals(stored)
-                && new ManagedSecrets(member, host)
-                        .areFor(previous, credentials.get().server())) {
-            // The password has been rotated, so a rollback must not restore the old one.
-            settings.put(ServiceKeys.PREVIOUS_CREDENTIALS, secret.orElseThrow());
+        ServiceTasks tasks = entry.hasTasks()
+                ? TaskCodec.update(entry.run(), spec, service.replicas(), secret.isPresent())
+                : TaskCodec.of(spec, service.replicas(), secret.isPresent());
+        ServiceEntry updated =
+                entry.settings(tasks.applyTo(entry.settings(), host.clock().millis()));
+        if (credentials.isEmpty()) {
+            return updated;
         }
-        return entry.settings(settings);
+        // If only the password has been rotated, a rollback must not restore the old one.
+        Optional<String> previous =
+                CredentialsCodec.previous(updated).filter(_ -> updated.run().equals(entry.run()));
+        boolean isRotated = previous.isPresent()
+                && new ManagedSecrets(member, host)
+                        .areFor(previous.get(), credentials.get().server());
+        return CredentialsCodec.with(updated, secret.orElseThrow(), isRotated);
     }
 
     private ServiceNetworks networks() throws IOException {
@@ -267,9 +259,8 @@ record ServiceChanges(ClusterMember member, Host host) {
             // Wait for this manager's replica, so that the caller reads its own change. The scheduler may already have
             // changed the service again.
             var _ = manager.find(state -> state.service(id)
-                    .filter(now -> !now.settings().equals(before.settings())
-                            || !now.ports().equals(before.ports())
-                            || isApplied(after, now)));
+                    .filter(now ->
+                            !now.hasSettingsOf(before) || !now.ports().equals(before.ports()) || isApplied(after, now)));
             if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
                 return;
             }
@@ -292,12 +283,11 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     private static boolean isSame(ServiceEntry one, ServiceEntry other) {
-        return one.ports().equals(other.ports())
-                && ProgressCodec.omit(one.settings()).equals(ProgressCodec.omit(other.settings()));
+        return one.ports().equals(other.ports()) && ProgressCodec.omit(one).hasSettingsOf(ProgressCodec.omit(other));
     }
 
     private static boolean isApplied(ServiceEntry change, ServiceEntry now) {
-        return now.settings().equals(change.settings()) && PortCodec.has(now, PortCodec.of(change));
+        return now.hasSettingsOf(change) && PortCodec.has(now, PortCodec.of(change));
     }
 
     private void pause(Duration time) throws InterruptedIOException {

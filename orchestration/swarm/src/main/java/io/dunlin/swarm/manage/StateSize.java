@@ -40,7 +40,7 @@ final class StateSize {
             case Command.CreateService create -> size(state, create.service());
             case Command.UpdateService update ->
                 state.service(update.service())
-                        .map(before -> size(state, before.settings(update.settings())) - size(state, before))
+                        .map(before -> size(state, update.applyTo(before)) - size(state, before))
                         .orElse(0L);
             case Command.CreateNetwork create -> size(create.network().labels());
             case Command.SetNode set -> growth(state, set.node(), set.labels());

@@ -11,6 +11,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,6 +32,7 @@ final class TaskSummaries {
 
     private final Host host;
     private final OverlayNode node;
+    private final ParsedServices parsed;
     private volatile @Nullable Cached cached;
 
     /** A service's task counts, its pending slots, and the reason why they are pending. */
@@ -43,9 +45,10 @@ final class TaskSummaries {
 
     private record Cached(Inputs inputs, long computedAt, Map<String, Summary> byService) {}
 
-    TaskSummaries(Host host, OverlayNode node) {
+    TaskSummaries(Host host, OverlayNode node, ParsedServices parsed) {
         this.host = host;
         this.node = node;
+        this.parsed = parsed;
     }
 
     /** Returns the names of the nodes that are down. Call it before reading the cluster state, because it takes locks. */
@@ -64,9 +67,9 @@ final class TaskSummaries {
         if (last != null && last.inputs().equals(inputs) && now - last.computedAt() < MAX_AGE.toNanos()) {
             return last.byService();
         }
+        parsed.trim(state.services());
         // Services affect each other's placement only if they compete for resources.
-        if (services.size() < state.services().size()
-                && services.stream().noneMatch(service -> ServiceTasks.reservesResources(service.settings()))) {
+        if (services.size() < state.services().size() && services.stream().noneMatch(ServiceTasks::reservesResources)) {
             return compute(state, services, failedPeers);
         }
         Map<String, Summary> all = compute(state, state.services(), failedPeers);
@@ -80,8 +83,8 @@ final class TaskSummaries {
                 .filter(each -> failedPeers.contains(each.name()))
                 .map(NodeEntry::id)
                 .collect(Collectors.toSet());
-        TaskPlanner.Step step =
-                TaskPlanner.preview(state, services, down, host.clock().millis());
+        TaskPlanner.Step step = TaskPlanner.preview(
+                state, services.stream().map(parsed::get).toList(), down, host.clock().millis());
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
         var summaries = new HashMap<String, Summary>();
@@ -95,7 +98,7 @@ final class TaskSummaries {
                         service.id(),
                         new Summary(
                                 (int) running,
-                                TaskCounts.of(state, service, tasks, down),
+                                TaskCounts.of(state, parsed.get(service), tasks, down),
                                 step.pendingSlots().getOrDefault(service.id(), List.of()),
                                 step.waiting().getOrDefault(service.id(), "")));
             }
@@ -106,7 +109,6 @@ final class TaskSummaries {
     /** Outside a job, a task that has exited with code 0 and is not restarted counts as running, as it did in 0.2.0. */
     private static boolean isRunning(ServiceEntry service, TaskEntry task) {
         boolean hasSucceeded = task.phase() == TaskPhase.COMPLETE && task.currentResult() == TaskResult.COMPLETE;
-        return task.isWanted()
-                && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !ServiceTasks.isJob(service.settings()));
+        return task.isWanted() && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !service.isJob());
     }
 }

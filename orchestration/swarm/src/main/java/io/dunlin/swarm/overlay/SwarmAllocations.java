@@ -10,6 +10,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -45,8 +46,8 @@ final class SwarmAllocations implements Allocations {
             Map<String, Optional<ServiceSpec>> specs,
             Set<IpAddress> vips,
             Map<String, List<String>> aliases) {
-        static Services of(NodeView view, String network, ServiceSpecCache cache) {
-            cache.trim(view);
+        static Services of(NodeView view, String network, ParsedServices cache) {
+            cache.trim(view.services());
             var services = new Services(view.services(), new HashMap<>(), new HashSet<>(), new HashMap<>());
             for (ServiceEntry service : view.services()) {
                 service.attachment(network).ifPresent(attachment -> services.add(service, attachment, cache));
@@ -54,11 +55,11 @@ final class SwarmAllocations implements Allocations {
             return services;
         }
 
-        private void add(ServiceEntry service, ServiceEntry.Attachment attachment, ServiceSpecCache cache) {
+        private void add(ServiceEntry service, ServiceEntry.Attachment attachment, ParsedServices cache) {
             attachment.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
             aliases.put(lowerCase(service.name()), attachment.aliases());
             try {
-                specs.put(lowerCase(service.name()), Optional.of(cache.get(service, attachment)));
+                specs.put(lowerCase(service.name()), Optional.of(cache.get(service).spec(attachment)));
             } catch (IllegalStateException _) {
                 specs.put(lowerCase(service.name()), Optional.empty()); // SwarmServices reports the error.
             }
@@ -97,13 +98,13 @@ final class SwarmAllocations implements Allocations {
     }
 
     /** Returns the allocations in other assignments. They share the unchanged parts of this snapshot. */
-    SwarmAllocations update(Optional<Assignments> assignments, ServiceSpecCache specs) {
+    SwarmAllocations update(Optional<Assignments> assignments, ParsedServices cache) {
         return assignments
-                .map(latest -> latest.equals(source) ? this : update(latest, specs))
+                .map(latest -> latest.equals(source) ? this : update(latest, cache))
                 .orElse(NONE);
     }
 
-    private SwarmAllocations update(Assignments latest, ServiceSpecCache specs) {
+    private SwarmAllocations update(Assignments latest, ParsedServices cache) {
         NodeView view = latest.view();
         Map<String, NetworkEntry> networks =
                 view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
@@ -115,7 +116,7 @@ final class SwarmAllocations implements Allocations {
                         .filter(network -> network.entry.id().equals(entry.id()));
                 Services services = before.map(Network::services)
                         .filter(known -> known.source.equals(view.services()))
-                        .orElseGet(() -> Services.of(view, entry.id(), specs));
+                        .orElseGet(() -> Services.of(view, entry.id(), cache));
                 Map<String, NodeGrants> nodes =
                         index(allocations, before.map(Network::nodes).orElse(Map.of()));
                 ReservedNames reserved = reserved(entry, allocations, services);

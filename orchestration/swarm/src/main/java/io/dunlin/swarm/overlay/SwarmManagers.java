@@ -16,6 +16,7 @@ import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -44,7 +45,7 @@ public final class SwarmManagers implements Managers {
 
     private final ClusterMember membership;
     private final Host host;
-    private final ServiceSpecCache specs = new ServiceSpecCache();
+    private final ParsedServices parsed = new ParsedServices();
     private final AtomicReference<SwarmAllocations> allocations = new AtomicReference<>(SwarmAllocations.NONE);
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable AccessReconciler access;
@@ -99,7 +100,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Allocations allocations() {
-        return allocations.updateAndGet(before -> before.update(membership.assignments(), specs));
+        return allocations.updateAndGet(before -> before.update(membership.assignments(), parsed));
     }
 
     @Override

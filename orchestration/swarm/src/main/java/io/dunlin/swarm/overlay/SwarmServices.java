@@ -8,8 +8,9 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.PortCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class SwarmServices implements AutoCloseable {
     private final FailureLog unreadable;
     private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
     private final Consumer<Assignments> listener = this::onAssignments;
-    private final ServiceSpecCache specs = new ServiceSpecCache();
+    private final ParsedServices parsed = new ParsedServices();
     private final Thread thread;
 
     /** The view whose services are in effect, or null if the latest attempt failed. Confined to the thread. */
@@ -136,7 +137,7 @@ public final class SwarmServices implements AutoCloseable {
 
     /** @param skipped receives the reason for each service that cannot be read */
     private Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
-        specs.trim(view);
+        parsed.trim(view.services());
         YieldedPorts yielded = YieldedPorts.of(view);
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         Map<String, List<OfferedService>> byId = new HashMap<>();
@@ -169,11 +170,11 @@ public final class SwarmServices implements AutoCloseable {
                     .filter(index -> !yielded.contains(service, index))
                     .mapToObj(all::get)
                     .toList();
-            return Optional.of(new OfferedService(specs.get(service, attachment), ports, attachment.aliases()));
+            return Optional.of(new OfferedService(parsed.get(service).spec(attachment), ports, attachment.aliases()));
         } catch (RuntimeException e) {
             skipped.put(
                     "service " + service.name() + " is not available on this node",
-                    ServiceTasks.unreadable(FailureLog.describe(e)));
+                    ParsedService.unreadable(FailureLog.describe(e)));
             return Optional.empty();
         }
     }

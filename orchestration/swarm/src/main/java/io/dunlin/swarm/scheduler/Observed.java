@@ -18,9 +18,6 @@ import java.util.Set;
  * @param tasks the observations of each task, keyed by task ID
  */
 public record Observed(Set<String> lost, Set<String> unresponsive, Set<String> awaited, Map<String, Task> tasks) {
-    /** For a manager that only wants to know why tasks are pending. Uptimes are estimated from the cluster state. */
-    public static final Observed NOTHING = new Observed(Set.of(), Set.of(), Set.of(), Map.of());
-
     /**
      * What the leader has seen of one task.
      *
@@ -47,6 +44,11 @@ public record Observed(Set<String> lost, Set<String> unresponsive, Set<String> a
                     : Duration.ofMillis(Math.max(0, nowMillis - task.sinceMillis()));
             return new Task(time, time, NEVER_RAN, 0, time, task.phase() == TaskPhase.FAILED);
         }
+    }
+
+    /** Creates the observations of a manager that is not the leader. Uptimes are estimated from the cluster state. */
+    public Observed(Set<String> lost) {
+        this(lost, Set.of(), Set.of(), Map.of());
     }
 
     public Observed {

@@ -7,7 +7,6 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.stored.ServiceCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +74,7 @@ public record Assignment(
                         .filter(network -> network.isIngress() && spec.isSet(TaskOption.ISOLATED))
                         .map(NetworkEntry::name)
                         .findFirst(),
-                ServiceTasks.isJob(service.settings()),
+                service.isJob(),
                 origin,
                 task.attempts(),
                 task.failures());

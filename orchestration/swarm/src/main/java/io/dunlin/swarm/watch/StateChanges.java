@@ -5,11 +5,9 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
-import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
@@ -105,7 +103,7 @@ final class StateChanges implements Consumer<ClusterState> {
                     "replicas",
                     Long.toString(ServiceTasks.count(before, 0)),
                     Long.toString(ServiceTasks.count(after, 0)));
-            if (!run(before).equals(run(after))) {
+            if (!before.run().equals(after.run())) {
                 differences.add("image", image(before), image(after));
             }
         }
@@ -119,20 +117,12 @@ final class StateChanges implements Consumer<ClusterState> {
                 .orElse("");
     }
 
-    private static String run(ServiceEntry service) {
-        return service.settings().getOrDefault(ServiceKeys.RUN, "");
-    }
-
-    /** Returns a service's image, or an empty string if it runs none. */
+    /** Returns a service's image, or an empty string if it runs none or its specification is unreadable. */
     private static String image(ServiceEntry service) {
-        if (!TaskSpec.IMAGE.equals(service.settings().get(ServiceKeys.KIND))) {
-            return "";
-        }
-        try {
-            return TaskCodec.read(run(service)).command().getFirst();
-        } catch (RuntimeException _) {
-            return ""; // The service reports its unreadable settings itself, and its event must not be lost.
-        }
+        return TaskCodec.tryRead(service.run())
+                .filter(_ -> service.hasContainers())
+                .flatMap(spec -> spec.command().stream().findFirst())
+                .orElse("");
     }
 
     private static <E> E latest(Change<E> change) {

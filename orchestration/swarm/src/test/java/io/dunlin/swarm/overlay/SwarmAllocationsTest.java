@@ -19,6 +19,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -52,7 +53,7 @@ class SwarmAllocationsTest {
     }
 
     private Allocations allocations() {
-        latest = latest.update(observer.assignments(), new ServiceSpecCache());
+        latest = latest.update(observer.assignments(), new ParsedServices());
         return latest;
     }
 

@@ -114,7 +114,7 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
 
     /** Returns the specification that a paused update is replacing; empty for a rollback, which replaces a bad one. */
     private Optional<String> beforeUpdate() {
-        if (ProgressCodec.isRolledBack(plan.settings)) {
+        if (ProgressCodec.isRolledBack(plan.entry)) {
             return Optional.empty();
         }
         return plan.slots.values().stream()
@@ -126,12 +126,12 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
 
     /** Returns whether a stopped task was still there when the service's specification was last replaced. */
     static boolean hasEndedDuringUpdate(ServicePlan plan, TaskEntry task) {
-        return task.phase() != TaskPhase.ENDED || task.sinceMillis() >= ProgressCodec.changedMillis(plan.settings);
+        return task.phase() != TaskPhase.ENDED || task.sinceMillis() >= ProgressCodec.changedMillis(plan.entry);
     }
 
     /** Returns whether an outdated specification may get another task, and its secrets still exist. */
     static boolean canRunAgain(Round round, String run) {
-        return !round.traits(run).isRunOnce()
+        return !round.isRunOnce(run)
                 && EncodedTaskSpec.of(run).secrets().stream()
                         .allMatch(name -> round.state.secrets().named(name).isPresent());
     }

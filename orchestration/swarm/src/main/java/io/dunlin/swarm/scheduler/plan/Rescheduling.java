@@ -2,6 +2,7 @@ package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import java.time.Duration;
@@ -166,7 +167,11 @@ record Rescheduling(ServicePlan plan, TaskInspector inspector) {
         boolean isUntried =
                 tried.size() < MAX_QUICK_MOVES && !tried.contains(other.get().id());
         int limit = isUntried ? TaskInspector.CRASH_LOOP << Math.max(0, tried.size() - 1) : FAILURES_BEFORE_RETRY;
-        Duration delay = plan.round.traits(task.run()).restartDelay().minus(RESTART_MARGIN);
+        Duration delay = plan.round
+                .spec(task.run())
+                .get(TaskOption.RESTART_DELAY)
+                .orElse(Duration.ZERO)
+                .minus(RESTART_MARGIN);
         if (seen.failures() >= limit && plan.round.hasElapsed(seen.sinceFailure(), delay)) {
             plan.stop(slot, task::equals);
         }

@@ -3,11 +3,12 @@ package io.dunlin.swarm.scheduler.plan;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceSize;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.Views;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.TaskTraits;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.time.Duration;
@@ -32,14 +33,17 @@ final class Round {
     /** How long after a node's shutdown that of another node is taken for part of the same event. */
     private static final Duration RECENT_SHUTDOWN = Duration.ofMinutes(5);
 
+    /** Stands for an unreadable specification, whose node reports that as the task's failure. It has only defaults. */
+    private static final TaskSpec UNKNOWN = TaskSpec.of(Map.of());
+
     final ClusterState state;
     final Map<String, Candidate> candidates;
     final Supplier<String> ids;
     final long nowMillis;
 
     private final Observed observed;
-    private final Function<String, TaskTraits> parser;
-    private final Map<String, TaskTraits> traits = new HashMap<>();
+    private final Function<String, Optional<TaskSpec>> parser;
+    private final Map<String, TaskSpec> specs = new HashMap<>();
     private final Map<String, List<NetworkEntry>> retiredByNode = new HashMap<>();
     private final Map<String, Boolean> hadTasksRecently = new HashMap<>();
     private Duration nextStepIn = TaskPlanner.Step.NEVER;
@@ -49,7 +53,7 @@ final class Round {
     Round(
             ClusterState state,
             Observed observed,
-            Function<String, TaskTraits> parser,
+            Function<String, Optional<TaskSpec>> parser,
             Supplier<String> ids,
             long nowMillis) {
         this.state = state;
@@ -81,8 +85,13 @@ final class Round {
                         .anyMatch(task -> Math.abs(nowMillis - task.sinceMillis()) < RECENT_SHUTDOWN.toMillis());
     }
 
-    TaskTraits traits(String run) {
-        return traits.computeIfAbsent(run, parser);
+    TaskSpec spec(String run) {
+        return specs.computeIfAbsent(run, _ -> parser.apply(run).orElse(UNKNOWN));
+    }
+
+    /** Returns whether a slot runs a specification at most once. */
+    boolean isRunOnce(String run) {
+        return spec(run).restart() == TaskSpec.Restart.NONE;
     }
 
     Observed.Task observed(TaskEntry task) {
@@ -138,7 +147,7 @@ final class Round {
     }
 
     /** Adds a service's changed settings to the size of the plan. */
-    void add(Map<String, String> settings) {
-        settings.forEach((key, value) -> length += key.length() + value.length());
+    void add(ServiceEntry service) {
+        length += ServiceSize.characters(service);
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.swarm.scheduler.plan;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 final class ServicePlan {
     final Round round;
+    final ServiceEntry entry;
     final String service;
     final ServiceTasks desired;
 
@@ -59,7 +61,6 @@ final class ServicePlan {
     /** The numbers of the empty slots that get no task in this step, for the {@link #pendingReason}. */
     final List<Integer> pendingSlots = new ArrayList<>();
 
-    private final ServiceEntry entry;
     private final Map<String, List<TaskEntry>> history = new HashMap<>();
     private final Map<String, Requirements> requirements = new HashMap<>();
     private final Map<String, NodeSelector> selectors = new HashMap<>();
@@ -296,7 +297,7 @@ final class ServicePlan {
     }
 
     private int attemptsUsed(TaskEntry task) {
-        Duration window = round.traits(task.run()).restartWindow();
+        Duration window = round.spec(task.run()).get(TaskOption.RESTART_WINDOW).orElse(Duration.ZERO);
         if (window.isZero()) {
             return Math.clamp((long) task.attempts() + task.details().failures(), 0, Integer.MAX_VALUE);
         }

@@ -1,16 +1,15 @@
 package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -28,12 +27,12 @@ public record TaskCounts(int desired, int completed) {
      * @param down the IDs of the nodes that are down
      */
     public static TaskCounts of(
-            ClusterState state, ServiceEntry service, Collection<TaskEntry> tasks, Set<String> down) {
+            ClusterState state, ParsedService service, Collection<TaskEntry> tasks, Set<String> down) {
         ServiceTasks desired;
         Set<String> succeeded;
         try {
-            desired = ServiceTasks.of(service);
-            succeeded = ProgressCodec.slots(service.settings(), ProgressCodec.SUCCEEDED);
+            desired = service.desired();
+            succeeded = ProgressCodec.slots(service.entry().settings(), ProgressCodec.SUCCEEDED);
         } catch (IllegalArgumentException _) {
             return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
         }
@@ -44,8 +43,8 @@ public record TaskCounts(int desired, int completed) {
         tasks.stream()
                 .filter(task -> task.isWanted() && !down.contains(task.node()))
                 .forEach(task -> nodes.add(task.node()));
-        var requirements = Requirements.of(state, service, desired, desired.run(), desired.kind());
-        Candidate.all(state, new Observed(down, Set.of(), Set.of(), Map.of())).values().stream()
+        var requirements = Requirements.of(state, service.entry(), desired, desired.run(), desired.kind());
+        Candidate.all(state, new Observed(down)).values().stream()
                 .filter(node -> node.rejectionReason(requirements).isEmpty())
                 .forEach(node -> nodes.add(node.id()));
         return new TaskCounts(nodes.size(), succeeded.size());

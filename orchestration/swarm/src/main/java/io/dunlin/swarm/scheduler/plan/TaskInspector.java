@@ -29,7 +29,7 @@ record TaskInspector(Round round, ServiceTasks desired, UpdateConfig policy) {
     }
 
     boolean isRunOnce(TaskEntry task) {
-        return round.traits(task.run()).isRunOnce();
+        return round.isRunOnce(task.run());
     }
 
     /** Returns whether a task has ended for good under its restart policy, successfully or not. */
@@ -42,7 +42,7 @@ record TaskInspector(Round round, ServiceTasks desired, UpdateConfig policy) {
     }
 
     String kind(String run) {
-        String kind = round.traits(run).kind();
+        String kind = round.spec(run).kind();
         return kind.isEmpty() ? desired.kind() : kind;
     }
 

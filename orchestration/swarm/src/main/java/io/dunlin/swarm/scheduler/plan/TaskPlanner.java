@@ -6,12 +6,11 @@ import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.scheduler.TaskTraits;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -79,47 +77,38 @@ public final class TaskPlanner {
         }
     }
 
-    /** Computes a step as if all tasks had the default restart policy, which suffices to learn why tasks are pending. */
-    public static Step plan(ClusterState state, Observed observed, Supplier<String> ids, long nowMillis) {
-        return plan(state, observed, _ -> TaskTraits.DEFAULT, ids, nowMillis);
-    }
-
     /**
      * Computes a step only to learn which tasks of some services are pending, and why. The resources that other services
-     * have reserved are ignored.
+     * have reserved are ignored, and all tasks are taken to have the default restart policy.
      *
      * @param down the IDs of the nodes that are down
      */
-    public static Step preview(
-            ClusterState state, Collection<ServiceEntry> services, Set<String> down, long nowMillis) {
-        var observed = new Observed(down, Set.of(), Set.of(), Map.of());
-        return new TaskPlanner(new Round(state, observed, _ -> TaskTraits.DEFAULT, () -> "", nowMillis)).plan(services);
+    public static Step preview(ClusterState state, List<ParsedService> services, Set<String> down, long nowMillis) {
+        var round = new Round(state, new Observed(down), _ -> Optional.empty(), () -> "", nowMillis);
+        return new TaskPlanner(round).plan(services);
     }
 
     /**
      * Computes the next scheduling step: the tasks to start and to stop.
      *
-     * @param traits parses an encoded task specification
      * @param ids generates the ID of each new task
      * @param nowMillis the current time, in milliseconds since the epoch
      */
     public static Step plan(
-            ClusterState state,
-            Observed observed,
-            Function<String, TaskTraits> traits,
-            Supplier<String> ids,
-            long nowMillis) {
-        return new TaskPlanner(new Round(state, observed, traits, ids, nowMillis)).plan(state.services());
+            ClusterState state, Observed observed, ParsedServices parsed, Supplier<String> ids, long nowMillis) {
+        var round = new Round(state, observed, parsed::task, ids, nowMillis);
+        return new TaskPlanner(round).plan(parsed.all(state.services()));
     }
 
-    private Step plan(Collection<ServiceEntry> services) {
+    private Step plan(List<ParsedService> services) {
         ClusterState state = round.state;
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
         var plans = new ArrayList<ServicePlan>();
-        for (ServiceEntry service : services) {
-            if (service.hasTasks()) {
-                read(service, byService.getOrDefault(service.id(), List.of())).ifPresent(plans::add);
+        for (ParsedService service : services) {
+            if (service.entry().hasTasks()) {
+                read(service, byService.getOrDefault(service.entry().id(), List.of()))
+                        .ifPresent(plans::add);
             }
         }
         var remaining = new ArrayList<ServicePlan>();
@@ -137,11 +126,11 @@ public final class TaskPlanner {
                 round.nextStepIn());
     }
 
-    private Optional<ServicePlan> read(ServiceEntry service, List<TaskEntry> tasks) {
+    private Optional<ServicePlan> read(ParsedService service, List<TaskEntry> tasks) {
         try {
-            return Optional.of(new ServicePlan(round, service, ServiceTasks.of(service), tasks));
+            return Optional.of(new ServicePlan(round, service.entry(), service.desired(), tasks));
         } catch (RuntimeException e) {
-            errors.put(service.id(), ServiceTasks.unreadable(String.valueOf(e.getMessage())));
+            errors.put(service.entry().id(), ParsedService.unreadable(String.valueOf(e.getMessage())));
             return Optional.empty();
         }
     }
@@ -184,10 +173,9 @@ public final class TaskPlanner {
     private void accept(ServicePlan plan, ServiceEntry after) {
         started.addAll(plan.started);
         stopped.addAll(plan.stopped);
-        ServiceEntry before = round.state.service(plan.service).orElseThrow();
-        if (!after.equals(before)) {
-            updates.add(UpdateService.ifUnchanged(before, after));
-            round.add(after.settings());
+        if (!after.equals(plan.entry)) {
+            updates.add(UpdateService.ifUnchanged(plan.entry, after));
+            round.add(after);
         }
     }
 }

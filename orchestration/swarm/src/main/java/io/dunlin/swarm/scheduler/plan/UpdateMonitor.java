@@ -28,7 +28,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         long now = plan.round.nowMillis;
         if (plan.progress().isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
             // A manager of release 0.2.0 has changed the specification, or an outdated task's node has returned.
-            plan.setProgress(UpdateProgress.started(ProgressCodec.isRolledBack(plan.settings), now));
+            plan.setProgress(UpdateProgress.started(ProgressCodec.isRolledBack(plan.entry), now));
         }
         if (!plan.isUpdating()) {
             return Optional.empty();

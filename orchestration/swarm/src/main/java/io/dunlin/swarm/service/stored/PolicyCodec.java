@@ -5,8 +5,6 @@ import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,13 +21,13 @@ public final class PolicyCodec {
 
     private PolicyCodec() {}
 
-    /** Returns a copy of a service's settings with the policy replaced. An open policy leaves no trace. */
-    public static SortedMap<String, String> with(Map<String, String> settings, AccessPolicy policy) {
-        var after = new TreeMap<>(settings);
+    /** Returns a copy of a service with the policy replaced. An open policy leaves no trace. */
+    public static ServiceEntry with(ServiceEntry service, AccessPolicy policy) {
+        var after = new TreeMap<>(service.settings());
         String rules = policy.rules().stream().map(AccessRule::toString).collect(Collectors.joining(","));
         after.compute(ServiceKeys.ALLOW_FROM, (_, _) -> policy.isOpen() ? null : rules);
         after.compute(ServiceKeys.ALLOW_MODE, (_, _) -> policy.isAudit() ? AUDIT : null);
-        return after;
+        return service.settings(after);
     }
 
     /**

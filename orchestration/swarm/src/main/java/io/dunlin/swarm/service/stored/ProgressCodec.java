@@ -3,6 +3,7 @@ package io.dunlin.swarm.service.stored;
 import static io.dunlin.cluster.state.ServiceKeys.Trait.BOOKKEEPING;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
 
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,20 +72,20 @@ public final class ProgressCodec {
         List.of(FINISHED, SUCCEEDED, FAILED, SLOTS, VACATED).forEach(name -> put(settings, name, ""));
     }
 
-    /** Returns the settings without the progress, which leaves what users have set. */
-    public static Map<String, String> omit(Map<String, String> settings) {
-        var others = new TreeMap<>(settings);
+    /** Returns a service without its progress, which leaves what users have set. */
+    public static ServiceEntry omit(ServiceEntry service) {
+        var others = new TreeMap<>(service.settings());
         others.keySet().removeIf(key -> key.startsWith(PREFIX));
-        return others;
+        return service.settings(others);
     }
 
     /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */
-    public static long changedMillis(Map<String, String> settings) {
-        return ServiceTasks.number(settings, CHANGED);
+    public static long changedMillis(ServiceEntry service) {
+        return ServiceTasks.number(service.settings(), CHANGED);
     }
 
-    public static boolean isRolledBack(Map<String, String> settings) {
-        return settings.containsKey(ROLLED_BACK);
+    public static boolean isRolledBack(ServiceEntry service) {
+        return service.settings().containsKey(ROLLED_BACK);
     }
 
     private static String stamp(Map<String, String> settings) {

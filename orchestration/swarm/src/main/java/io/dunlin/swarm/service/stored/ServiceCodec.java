@@ -13,12 +13,12 @@ import io.dunlin.ipam.Address;
 import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.service.ServiceJson;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ public final class ServiceCodec {
      * @param network the ID of the service's network
      */
     public static ServiceEntry entry(String id, String network, ServiceSpec spec) {
-        return new ServiceEntry(
+        var entry = new ServiceEntry(
                 id,
                 network,
                 spec.name(),
@@ -62,12 +62,13 @@ public final class ServiceCodec {
                         .map(vip -> new Address(vip.high(), vip.low()))
                         .toList(),
                 List.of(),
-                withSpec(Map.of(), spec));
+                new TreeMap<>());
+        return withSpec(entry, spec);
     }
 
-    /** Returns a copy of a service's settings with the specification replaced. */
-    public static SortedMap<String, String> withSpec(Map<String, String> settings, ServiceSpec spec) {
-        var after = new TreeMap<>(settings);
+    /** Returns a copy of a service with the specification replaced. */
+    public static ServiceEntry withSpec(ServiceEntry service, ServiceSpec spec) {
+        var after = new TreeMap<>(service.settings());
         after.put(SPEC, JSON.valueToTree(ServiceJson.of(spec)).toString());
         FlowTimeouts all = spec.timeouts();
         String timeouts = Stream.of(
@@ -75,34 +76,23 @@ public final class ServiceCodec {
                 .map(timeout -> Long.toString(timeout.toMillis()))
                 .collect(Collectors.joining(" "));
         after.compute(TIMEOUTS, (_, _) -> all.equals(FlowTimeouts.DEFAULT) ? null : timeouts);
-        return after;
+        return service.settings(after);
     }
 
-    /** Returns a copy of a service's settings with all labels replaced. */
-    public static SortedMap<String, String> withLabels(Map<String, String> settings, Map<String, String> labels) {
-        return with(settings, LABEL, labels);
+    /** Returns a copy of a service with the labels, annotations and access rules of a definition. */
+    public static ServiceEntry withMetadata(ServiceEntry service, ServiceDefinition definition) {
+        var after = new TreeMap<>(service.settings());
+        after.keySet().removeIf(key -> key.startsWith(LABEL) || key.startsWith(ANNOTATION));
+        definition.labels().forEach((key, value) -> after.put(LABEL + key, value));
+        definition.annotations().forEach((key, value) -> after.put(ANNOTATION + key, value));
+        return PolicyCodec.with(service.settings(after), definition.policy());
     }
 
-    /** Returns a copy of a service's settings with all annotations replaced. */
-    public static SortedMap<String, String> withAnnotations(
-            Map<String, String> settings, Map<String, String> annotations) {
-        return with(settings, ANNOTATION, annotations);
-    }
-
-    private static SortedMap<String, String> with(
-            Map<String, String> settings, String prefix, Map<String, String> values) {
-        var after = new TreeMap<>(settings);
-        after.keySet().removeIf(key -> key.startsWith(prefix));
-        values.forEach((key, value) -> after.put(prefix + key, value));
-        return after;
-    }
-
-    /** Returns the labels of a service. */
     public static Map<String, String> labels(ServiceEntry service) {
         return under(service, LABEL);
     }
 
-    public static Map<String, String> annotations(ServiceEntry service) {
+    static Map<String, String> annotations(ServiceEntry service) {
         return under(service, ANNOTATION);
     }
 
@@ -145,10 +135,6 @@ public final class ServiceCodec {
         return new FlowTimeouts(all.get(0), all.get(1), all.get(2), all.get(3), all.get(4), all.get(5));
     }
 
-    public static String json(ServiceEntry service) {
-        return service.settings().getOrDefault(SPEC, "{}");
-    }
-
     /** Works like {@link #spec}, but returns the endpoint mode that the user chose even if the virtual IP is omitted. */
     public static ServiceSpec requestedSpec(ServiceEntry service) {
         return spec(service.settings().containsKey(OMITS_VIP) ? service.hasVip(true) : service);
@@ -162,7 +148,7 @@ public final class ServiceCodec {
     public static ServiceSpec spec(ServiceEntry service) {
         try {
             ObjectNode json = JSON.createObjectNode();
-            if (JSON.readTree(json(service)) instanceof ObjectNode stored) {
+            if (JSON.readTree(service.settings().getOrDefault(SPEC, "{}")) instanceof ObjectNode stored) {
                 json.setAll(stored);
             }
             // The fields of the ServiceEntry override the stored JSON, because the managers allocate virtual IPs after

@@ -200,21 +200,11 @@ public record ServiceTasks(
         }
     }
 
-    /** Returns whether settings describe a job. No other settings are parsed. */
-    public static boolean isJob(Map<String, String> settings) {
-        return settings.containsKey(JOB);
-    }
-
-    /** Returns whether settings reserve processors or memory for each task. No other settings are parsed. */
-    public static boolean reservesResources(Map<String, String> settings) {
+    /** Returns whether a service reserves processors or memory for each task. No other settings are parsed. */
+    public static boolean reservesResources(ServiceEntry service) {
+        Map<String, String> settings = service.settings();
         return !settings.getOrDefault(CPUS, "0").equals("0")
                 || !settings.getOrDefault(MEMORY, "0").equals("0");
-    }
-
-    /** Returns the error message for a service whose settings cannot be parsed, including recovery instructions. */
-    public static String unreadable(String reason) {
-        return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")
-                + "): remove the service and create it again, or upgrade this node if a later version wrote them";
     }
 
     private static ServiceTasks read(Map<String, String> settings) {
@@ -322,7 +312,7 @@ public record ServiceTasks(
             if (!current.equals(of(previous).run())) {
                 return previous.settings(rollBack(settings, progress));
             }
-            if (!isJob(settings)) {
+            if (!previous.isJob()) {
                 ProgressCodec.put(settings, ProgressCodec.FAILED, "");
                 progress.writeTo(settings);
             }

@@ -181,6 +181,15 @@ public final class TaskCodec {
         return TaskSpec.of(values);
     }
 
+    /** Works like {@link #read}, but returns empty if the specification is unreadable. The task's node reports that. */
+    public static Optional<TaskSpec> tryRead(String run) {
+        try {
+            return Optional.of(read(run));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
     /** Works like {@link #read}, but turns the image's health check off if version 0.2.0 stored the specification. */
     public static TaskSpec readAssigned(String run) {
         TaskSpec spec = read(run);

@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.readiness.ServicePorts;
 import io.dunlin.swarm.scheduler.TaskKinds;
@@ -229,11 +230,7 @@ final class LocalTasks {
     }
 
     private Optional<TaskRunner> runnerOf(NodeView.Task task) {
-        try {
-            return runners.find(TaskCodec.read(task.run()).kind());
-        } catch (IllegalArgumentException _) {
-            return Optional.empty(); // The error was reported while the task was wanted.
-        }
+        return TaskCodec.tryRead(task.run()).map(TaskSpec::kind).flatMap(runners::find);
     }
 
     /** Returns the current ports of a task's service. If they cannot be read, the task keeps the previous ones. */

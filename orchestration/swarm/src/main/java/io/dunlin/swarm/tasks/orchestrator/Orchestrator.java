@@ -9,7 +9,6 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
@@ -18,6 +17,7 @@ import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner.Step;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.vxlan.threads.BlockingThreads;
@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -114,7 +113,7 @@ public final class Orchestrator implements AutoCloseable {
     // The following fields are confined to the orchestrator's thread.
     private final ExpectedNodes expected;
     private final TemporaryNodeReaper reaper;
-    private final TraitsCache traits = new TraitsCache();
+    private ParsedServices parsed = new ParsedServices();
     private TaskTimers timers;
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
@@ -230,6 +229,7 @@ public final class Orchestrator implements AutoCloseable {
             if (!isActive) {
                 lastInputs = PlanInputs.UNKNOWN;
                 timers = new TaskTimers(host.nanoClock());
+                parsed = new ParsedServices();
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
                 reaper.reset();
@@ -314,11 +314,10 @@ public final class Orchestrator implements AutoCloseable {
         if (state.changes() != inputs.changes()) {
             timers.update(state);
         }
-        traits.beginStep();
         return TaskPlanner.plan(
                 state,
                 new Observed(inputs.lost(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
-                traits::get,
+                parsed,
                 () -> Identifiers.next(host.random()),
                 host.clock().millis());
     }
@@ -336,7 +335,7 @@ public final class Orchestrator implements AutoCloseable {
         for (Command.UpdateService update : plan.updates()) {
             ServiceEntry service = before.get(update.service());
             if (service != null && (isAtomic || commitSeparately(manager, update))) {
-                logProgress(service, service.settings(update.settings()));
+                logProgress(service, update.applyTo(service));
             }
         }
     }
@@ -347,7 +346,7 @@ public final class Orchestrator implements AutoCloseable {
      */
     private static boolean commitSeparately(ClusterStore manager, Command.UpdateService update) throws IOException {
         boolean isCurrent = manager.read(state -> state.service(update.service()))
-                .map(service -> Command.UpdateService.ifUnchanged(service, update.ports(), update.settings()))
+                .map(service -> Command.UpdateService.ifUnchanged(service, update.applyTo(service)))
                 .filter(update::equals)
                 .isPresent();
         return isCurrent && isAccepted(manager, update);
@@ -369,8 +368,7 @@ public final class Orchestrator implements AutoCloseable {
 
     private void logProgress(ServiceEntry before, ServiceEntry after) {
         Optional<UpdateProgress> progress = UpdateProgress.of(after);
-        if (!Objects.equals(
-                before.settings().get(ServiceKeys.RUN), after.settings().get(ServiceKeys.RUN))) {
+        if (!before.run().equals(after.run())) {
             LOG.warn(
                     log,
                     "service " + after.name()

@@ -15,7 +15,6 @@ import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
-import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.service.Constraint;
 import io.dunlin.swarm.service.stored.ServiceTasks;
@@ -387,7 +386,7 @@ class TaskPlannerTest {
     @Test
     void aStalePlanIsRejected() {
         swarm.create("web", tasks(3));
-        TaskPlanner.Step step = TaskPlanner.plan(swarm.state, Observed.NOTHING, () -> "x", 0);
+        TaskPlanner.Step step = swarm.plan();
         assertThat(swarm.ask(step.command())).isEqualTo(Outcome.DONE);
         assertThat(swarm.ask(step.command()))
                 .isInstanceOfSatisfying(

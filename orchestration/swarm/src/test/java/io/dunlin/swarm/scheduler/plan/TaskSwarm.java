@@ -16,6 +16,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ final class TaskSwarm {
     final Set<String> lost = new HashSet<>();
     final Set<String> unresponsive = new HashSet<>();
     long nowMillis = 1_800_000_000_000L;
+    private final ParsedServices parsed = new ParsedServices();
     private long requests;
     private int ids;
 
@@ -87,9 +89,13 @@ final class TaskSwarm {
         commit(new Command.UpdateService(service, List.of(), tasks.applyTo(entry.settings(), nowMillis)));
     }
 
+    TaskPlanner.Step plan() {
+        var observed = new Observed(lost, unresponsive, Set.of(), Map.of());
+        return TaskPlanner.plan(state, observed, parsed, () -> "t%06d".formatted(ids++), nowMillis);
+    }
+
     TaskPlanner.Step step() {
-        TaskPlanner.Step step = TaskPlanner.plan(
-                state, new Observed(lost, unresponsive, Set.of(), Map.of()), () -> "t%06d".formatted(ids++), nowMillis);
+        TaskPlanner.Step step = plan();
         commit(step.command());
         return step;
     }

@@ -20,11 +20,12 @@ class PolicyCodecTest {
         AccessPolicy policy =
                 AccessPolicy.allowFrom("api:5432/tcp", "label=team=ops").audit();
 
-        Map<String, String> stored = PolicyCodec.with(Map.of(), policy);
+        ServiceEntry stored = PolicyCodec.with(service(Map.of()), policy);
 
-        assertThat(stored).isEqualTo(Map.of("policy.allowFrom", "api:5432/tcp,label=team=ops", "policy.mode", "audit"));
-        assertThat(PolicyCodec.read(service(stored))).isEqualTo(policy);
-        assertThat(PolicyCodec.with(stored, AccessPolicy.OPEN)).isEmpty();
+        assertThat(stored.settings())
+                .isEqualTo(Map.of("policy.allowFrom", "api:5432/tcp,label=team=ops", "policy.mode", "audit"));
+        assertThat(PolicyCodec.read(stored)).isEqualTo(policy);
+        assertThat(PolicyCodec.with(stored, AccessPolicy.OPEN).settings()).isEmpty();
     }
 
     @Test

@@ -9,11 +9,12 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Jobs, and tasks that may run only once. */
@@ -98,7 +99,8 @@ class JobsTest {
         remove(lost);
         agents.restartLeader();
         assertThat(running()).isEmpty();
-        assertThat(swarm.read(state -> TaskPlanner.plan(state, Observed.NOTHING, () -> "", 0))
+        var job = new ParsedService(swarm.service());
+        assertThat(swarm.read(state -> TaskPlanner.preview(state, List.of(job), Set.of(), 0))
                         .waiting()
                         .values())
                 .singleElement()

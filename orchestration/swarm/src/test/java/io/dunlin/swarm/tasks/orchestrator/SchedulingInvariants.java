@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
@@ -243,9 +244,9 @@ final class SchedulingInvariants {
                 .isEmpty()) {
             return "the update is " + UpdateProgress.of(swarm.service(WEB));
         }
-        ServiceTasks batch = ServiceTasks.of(swarm.service(BATCH));
-        TaskCounts counts =
-                swarm.read(state -> TaskCounts.of(state, swarm.service(BATCH), swarm.tasks(BATCH), Set.of()));
+        var job = new ParsedService(swarm.service(BATCH));
+        ServiceTasks batch = job.desired();
+        TaskCounts counts = swarm.read(state -> TaskCounts.of(state, job, swarm.tasks(BATCH), Set.of()));
         if (!isRunOnce && counts.completed() != (batch.isGlobal() ? swarm.hosts.size() : batch.replicas())) {
             return "the job has " + counts;
         }

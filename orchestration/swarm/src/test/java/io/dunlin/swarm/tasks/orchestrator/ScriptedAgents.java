@@ -12,6 +12,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.SteppedSwarm;
@@ -154,6 +155,7 @@ final class ScriptedAgents {
     }
 
     TaskCounts counts() {
-        return swarm.read(state -> TaskCounts.of(state, swarm.service(), state.tasks(), Set.of()));
+        var service = new ParsedService(swarm.service());
+        return swarm.read(state -> TaskCounts.of(state, service, state.tasks(), Set.of()));
     }
 }
