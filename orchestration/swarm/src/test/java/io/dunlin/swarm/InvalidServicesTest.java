@@ -29,6 +29,7 @@ import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
@@ -147,8 +148,8 @@ class InvalidServicesTest {
     /** Commits a service without validation, as release 0.2.0 did. */
     private void commit(String name, TaskSpec spec, int replicas, Map<String, String> overrides) throws IOException {
         ServiceEntry entry = ServiceCodec.entry(name, part.network("backend").id(), ServiceSpec.named(name));
-        var settings =
-                new TreeMap<>(TaskCodec.of(spec, Replicas.of(replicas)).applyTo(entry.settings(), 0));
+        var settings = new TreeMap<>(Rollouts.apply(entry, TaskCodec.of(spec, Replicas.of(replicas)), 0)
+                .settings());
         settings.putAll(overrides);
         var _ = part.change(new Command.RaiseLevel(4));
         assertThat(part.change(new Command.CreateService(entry.settings(settings))))

@@ -20,6 +20,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
@@ -50,8 +51,8 @@ class SharedHostPortsTest {
 
     private static Command create(String name, PublishedPort port, int replicas) {
         ServiceEntry entry = withoutTasks(name, port);
-        return new Command.CreateService(entry.settings(
-                TaskCodec.of(TaskSpec.program("web"), Replicas.of(replicas)).applyTo(entry.settings(), 0)));
+        return new Command.CreateService(
+                Rollouts.apply(entry, TaskCodec.of(TaskSpec.program("web"), Replicas.of(replicas)), 0));
     }
 
     private void offerCapacity(MemoryClusterMember node) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.EncodedTaskSpec;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -12,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TaskOptionTest {
+    private static final ServiceEntry EMPTY = ServiceEntry.of("id", "network", "web");
     private static final TaskSpec IMAGE = TaskSpec.image("nginx");
 
     private static <T> TaskSpec set(TaskSpec spec, TaskOption<T> option, String text) {
@@ -116,13 +122,14 @@ class TaskOptionTest {
     @Test
     void aSpecificationOfVersion020KeepsItsTextAndItsImageIsNotCheckedUntilItChanges() {
         String stored = "{\"command\":[\"nginx\"],\"kind\":[\"image\"]}";
+        ServiceEntry service = EMPTY.settings(new TreeMap<>(Map.of(ServiceKeys.RUN, stored)));
         TaskSpec same = IMAGE.set(TaskOption.INIT, true).set(TaskOption.INIT, false);
-        assertThat(TaskCodec.update(stored, same, Replicas.of(2)).run()).isEqualTo(stored);
+        assertThat(TaskCodec.update(service, same, Replicas.of(2), false).run()).isEqualTo(stored);
         assertThat(TaskCodec.readAssigned(stored).isSet(TaskOption.NO_HEALTHCHECK))
                 .isTrue();
 
         String changed =
-                TaskCodec.update(stored, IMAGE.again(), Replicas.of(2)).run();
+                TaskCodec.update(service, IMAGE.again(), Replicas.of(2), false).run();
         assertThat(TaskCodec.readAssigned(changed)).isEqualTo(IMAGE.again());
         assertThat(EncodedTaskSpec.minLevel(changed)).isEqualTo(ClusterState.TASKS_LEVEL);
     }
@@ -144,19 +151,21 @@ class TaskOptionTest {
                 .hasMessageContaining("read-only applies only to images");
     }
 
+    private static Replicas readBack(Replicas replicas) {
+        ServiceEntry stored = Rollouts.apply(EMPTY, TaskCodec.of(IMAGE, replicas), 0);
+        return new ParsedService(stored).desired().replicas();
+    }
+
     @Test
     void rollbacksFollowTheUpdatePolicyUntilTheyHaveTheirOwn() {
         UpdatePolicy update = UpdatePolicy.DEFAULT
                 .startFirst(true)
                 .monitor(Duration.ofSeconds(9))
                 .failureAction(UpdatePolicy.FailureAction.ROLLBACK);
-        Replicas replicas =
-                TaskCodec.replicas(TaskCodec.of(IMAGE, Replicas.of(2).update(update)));
+        Replicas replicas = readBack(Replicas.of(2).update(update));
         assertThat(replicas.update()).isEqualTo(update);
         assertThat(replicas.rollback()).isEqualTo(update.failureAction(UpdatePolicy.FailureAction.PAUSE));
-        assertThat(TaskCodec.replicas(TaskCodec.of(IMAGE, replicas.rollback(UpdatePolicy.DEFAULT)))
-                        .rollback())
-                .isEqualTo(UpdatePolicy.DEFAULT);
+        assertThat(readBack(replicas.rollback(UpdatePolicy.DEFAULT)).rollback()).isEqualTo(UpdatePolicy.DEFAULT);
     }
 
     /** A value that is stored but cannot be read back would make its service impossible to update. */

@@ -6,9 +6,10 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.ParsedService;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class ServiceProblems {
             String hint = "see \"overlay-node service ps " + service.name() + "\"";
             Optional<String> cause = Optional.ofNullable(unplaced.get(service.id()));
             List<TaskEntry> own = tasks.getOrDefault(service.id(), List.of());
-            ServiceTasks desired;
+            DesiredTasks desired;
             try {
                 desired = parsed.desired();
             } catch (IllegalArgumentException e) {
@@ -74,12 +75,14 @@ final class ServiceProblems {
         return problems;
     }
 
-    private static Optional<String> shortfall(ServiceTasks desired, List<TaskEntry> tasks, Set<String> down) {
+    private static Optional<String> shortfall(DesiredTasks desired, List<TaskEntry> tasks, Set<String> down) {
         long running = slots(tasks.stream()
                 .filter(task -> task.isRunning() && !down.contains(task.node()))
                 .toList());
         // Expect at least one task, so that a global service with no eligible node is reported as not running.
-        long replicas = desired.isGlobal() ? Math.max(1, slots(tasks)) : desired.replicas();
+        long replicas = desired.isGlobal()
+                ? Math.max(1, slots(tasks))
+                : desired.replicas().count();
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
                 : Optional.empty();
@@ -119,7 +122,7 @@ final class ServiceProblems {
 
     private static Optional<String> pause(
             ServiceEntry service,
-            ServiceTasks desired,
+            DesiredTasks desired,
             List<TaskEntry> tasks,
             Optional<String> unplaced,
             long nowMillis) {
@@ -134,8 +137,9 @@ final class ServiceProblems {
             return Optional.empty();
         }
         // A leader of release 0.2.0 stops at a failed task without recording it.
-        boolean toleratesFailures = desired.updateConfig().maxFailureRatio() > 0
-                || desired.updateConfig().onFailure() == ServiceTasks.FailureAction.CONTINUE;
+        UpdatePolicy policy = desired.replicas().update();
+        boolean toleratesFailures =
+                policy.maxFailureRatio() > 0 || policy.failureAction() == UpdatePolicy.FailureAction.CONTINUE;
         if (!toleratesFailures && updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
             return Optional.of("a new task has failed");
         }

@@ -18,13 +18,14 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.ServiceJson;
 import io.dunlin.swarm.service.stored.CredentialsCodec;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.PortCodec;
 import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.io.IOException;
@@ -32,7 +33,6 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -159,11 +159,8 @@ record ServiceChanges(ClusterMember member, Host host) {
             }
             secret = Optional.of(new ManagedSecrets(member, host).store(credentials.get(), secret));
         }
-        ServiceTasks tasks = entry.hasTasks()
-                ? TaskCodec.update(entry.run(), spec, service.replicas(), secret.isPresent())
-                : TaskCodec.of(spec, service.replicas(), secret.isPresent());
-        ServiceEntry updated =
-                entry.settings(tasks.applyTo(entry.settings(), host.clock().millis()));
+        DesiredTasks tasks = TaskCodec.update(entry, spec, service.replicas(), secret.isPresent());
+        ServiceEntry updated = Rollouts.apply(entry, tasks, host.clock().millis());
         if (credentials.isEmpty()) {
             return updated;
         }
@@ -192,19 +189,13 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     void rollBack(String id) throws IOException {
         commit(id, Optional.empty(), before -> {
-            SortedMap<String, String> settings =
-                    ServiceTasks.rollBack(before.settings(), host.clock().millis());
-            if (settings.isEmpty()
-                    && ServiceTasks.revert(before, UpdateProgress.started(true, 0))
-                            .isPresent()) {
+            Optional<ServiceEntry> after = Rollouts.rollBack(before, rollbackStarted());
+            if (after.isEmpty() && Rollouts.revert(before, rollbackStarted()).isPresent()) {
                 throw Rejections.invalid(
                         "service " + before.name()
                                 + " cannot be rolled back: it has no earlier tasks to return to. To undo the whole last update, use --full");
             }
-            if (settings.isEmpty()) {
-                throw noPrevious(before);
-            }
-            return before.settings(settings);
+            return after.orElseThrow(() -> noPrevious(before));
         });
     }
 
@@ -213,10 +204,11 @@ record ServiceChanges(ClusterMember member, Host host) {
         commit(
                 id,
                 Optional.of(check),
-                before -> ServiceTasks.revert(
-                                before,
-                                UpdateProgress.started(true, host.clock().millis()))
-                        .orElseThrow(() -> noPrevious(before)));
+                before -> Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before)));
+    }
+
+    private UpdateProgress rollbackStarted() {
+        return UpdateProgress.started(true, host.clock().millis());
     }
 
     private static SwarmException noPrevious(ServiceEntry service) {

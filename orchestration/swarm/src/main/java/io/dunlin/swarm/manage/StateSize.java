@@ -4,7 +4,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceSize;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
 import java.util.Map;
 import java.util.Optional;
 
@@ -73,7 +73,7 @@ final class StateSize {
      * a swarm that is over the limit could not remove labels.
      */
     private static long size(ClusterState state, ServiceEntry service, ServiceSize size) {
-        return size.ownBytes() + ServiceTasks.count(service, state.nodes().size()) * size.bytesPerTask();
+        return size.ownBytes() + ReplicasCodec.maxTasks(service, state.nodes().size()) * size.bytesPerTask();
     }
 
     private static long size(Map<String, String> labels) {

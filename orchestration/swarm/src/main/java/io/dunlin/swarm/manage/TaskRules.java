@@ -5,7 +5,7 @@ import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.Constraint;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.Templates;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ public final class TaskRules {
 
     /**
      * The maximum memory limit or reservation, 256 TiB. At this size, the reservations of
-     * {@link ServiceTasks#MAX_REPLICAS} tasks can be summed without overflow.
+     * {@link DesiredTasks#MAX_REPLICAS} tasks can be summed without overflow.
      */
     private static final long MAX_MEMORY = 1L << 48;
 
@@ -41,7 +41,7 @@ public final class TaskRules {
 
     /**
      * The maximum total length of all placement constraints and preferences, in characters. It is limited because the
-     * scheduler parses them on every pass.
+     * scheduler checks them against every node.
      */
     private static final int MAX_PLACEMENT = 8 << 10;
 
@@ -53,7 +53,7 @@ public final class TaskRules {
 
     private final List<String> violations = new ArrayList<>();
 
-    private TaskRules(ServiceTasks tasks) {
+    private TaskRules(DesiredTasks tasks) {
         TaskSpec spec = TaskCodec.read(tasks.run());
         command(spec);
         environment(spec);
@@ -64,8 +64,10 @@ public final class TaskRules {
         cpus("CPU reservation", (double) tasks.reserved().milliCpus() / MILLI);
         memory("memory limit", spec.memory().orElse(0L));
         memory("memory reservation", tasks.reserved().memoryBytes());
-        delay("update", tasks.updateConfig().delay());
-        tasks.rollbackConfig().ifPresent(rollback -> delay("rollback", rollback.delay()));
+        delay("update", tasks.replicas().update().delay());
+        if (tasks.replicas().hasRollbackPolicy()) {
+            delay("rollback", tasks.replicas().rollback().delay());
+        }
     }
 
     /**
@@ -73,7 +75,7 @@ public final class TaskRules {
      *
      * @throws IllegalArgumentException describing the first violation
      */
-    static void check(ServiceTasks tasks) {
+    static void check(DesiredTasks tasks) {
         throwIfViolated(new TaskRules(tasks).violations);
     }
 
@@ -84,7 +86,7 @@ public final class TaskRules {
      *
      * @throws IllegalArgumentException describing the first new violation
      */
-    public static void check(ServiceTasks before, ServiceTasks after) {
+    public static void check(DesiredTasks before, DesiredTasks after) {
         List<String> violations = new TaskRules(after).violations;
         violations.removeAll(new TaskRules(before).violations);
         throwIfViolated(violations);
@@ -217,7 +219,7 @@ public final class TaskRules {
         }
     }
 
-    private void placement(ServiceTasks tasks) {
+    private void placement(DesiredTasks tasks) {
         long length = 0;
         for (Constraint constraint : tasks.constraints()) {
             add(TextRules.singleLine("a constraint", constraint.toString()));
@@ -235,9 +237,9 @@ public final class TaskRules {
 
     private void delay(String what, Duration delay) {
         require(
-                delay.compareTo(ServiceTasks.MAX_UPDATE_DELAY) <= 0,
+                delay.compareTo(DesiredTasks.MAX_UPDATE_DELAY) <= 0,
                 "the " + what + " delay of " + delay.toHours() + "h is too long: the maximum is "
-                        + ServiceTasks.MAX_UPDATE_DELAY.toHours() + "h");
+                        + DesiredTasks.MAX_UPDATE_DELAY.toHours() + "h");
     }
 
     private void cpus(String what, double count) {

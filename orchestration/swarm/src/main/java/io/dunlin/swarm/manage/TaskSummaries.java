@@ -12,7 +12,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.stored.ParsedServices;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class TaskSummaries {
         }
         parsed.trim(state.services());
         // Services affect each other's placement only if they compete for resources.
-        if (services.size() < state.services().size() && services.stream().noneMatch(ServiceTasks::reservesResources)) {
+        if (services.size() < state.services().size() && services.stream().noneMatch(ReplicasCodec::reservesResources)) {
             return compute(state, services, failedPeers);
         }
         Map<String, Summary> all = compute(state, state.services(), failedPeers);

@@ -8,7 +8,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.watch.TrackedTable.Change;
@@ -101,8 +101,8 @@ final class StateChanges implements Consumer<ClusterState> {
             // A global service has no replica count, and counts as 0 in a swarm without nodes.
             differences.add(
                     "replicas",
-                    Long.toString(ServiceTasks.count(before, 0)),
-                    Long.toString(ServiceTasks.count(after, 0)));
+                    Long.toString(ReplicasCodec.maxTasks(before, 0)),
+                    Long.toString(ReplicasCodec.maxTasks(after, 0)));
             if (!before.run().equals(after.run())) {
                 differences.add("image", image(before), image(after));
             }

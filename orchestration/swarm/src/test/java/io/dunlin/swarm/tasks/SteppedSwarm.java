@@ -16,6 +16,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Function;
 
 /** The real cluster state of a swarm on virtual time, without threads. Its first node, "a", is the leader while it is the only manager. */
@@ -74,16 +74,16 @@ public final class SteppedSwarm {
 
     public void createService(TaskSpec spec, Replicas replicas) {
         ServiceEntry entry = ServiceCodec.entry(SERVICE, NETWORK, ServiceSpec.named(SERVICE));
-        commit(leader, new Command.CreateService(entry.settings(settings(entry, spec, replicas))));
+        commit(leader, new Command.CreateService(with(entry, spec, replicas)));
     }
 
     public void updateService(TaskSpec spec, Replicas replicas) {
-        commit(leader, new Command.UpdateService(SERVICE, List.of(), settings(service(), spec, replicas)));
+        ServiceEntry after = with(service(), spec, replicas);
+        commit(leader, new Command.UpdateService(SERVICE, List.of(), after.settings()));
     }
 
-    private SortedMap<String, String> settings(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
-        return TaskCodec.of(spec, replicas)
-                .applyTo(entry.settings(), host.clock().millis());
+    private ServiceEntry with(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
+        return Rollouts.apply(entry, TaskCodec.of(spec, replicas), host.clock().millis());
     }
 
     public ServiceEntry service() {

@@ -7,7 +7,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.service.Constraint;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -110,17 +110,17 @@ public final class Candidate {
     }
 
     /** Returns whether a global service should run on this node, even if the node is down at the moment. */
-    public boolean isMeantFor(ServiceTasks desired) {
+    public boolean isMeantFor(DesiredTasks desired) {
         return node.availability() == Availability.ACTIVE
                 && meetsConstraints(desired)
                 && (TaskKinds.isShutDown(capacity) || !lacksRunnerFor(desired.kind()));
     }
 
-    public boolean meetsConstraints(ServiceTasks desired) {
+    public boolean meetsConstraints(DesiredTasks desired) {
         return violatedConstraint(desired).isEmpty();
     }
 
-    private Optional<Constraint> violatedConstraint(ServiceTasks desired) {
+    private Optional<Constraint> violatedConstraint(DesiredTasks desired) {
         for (Constraint constraint : desired.constraints()) {
             if (!constraint.allows(state, node)) {
                 return Optional.of(constraint);
@@ -137,21 +137,21 @@ public final class Candidate {
         return byService.getOrDefault(service, 0);
     }
 
-    public void add(String service, ServiceTasks desired) {
+    public void add(String service, DesiredTasks desired) {
         count(service, desired, 1);
     }
 
-    public void remove(String service, ServiceTasks desired) {
+    public void remove(String service, DesiredTasks desired) {
         count(service, desired, -1);
     }
 
     /** Accounts for a task that is shutting down, whose resources are still reserved. */
-    public void addStopping(ServiceTasks desired) {
+    public void addStopping(DesiredTasks desired) {
         freeMilliCpus -= desired.reserved().milliCpus();
         freeMemory -= desired.reserved().memoryBytes();
     }
 
-    private void count(String service, ServiceTasks desired, int difference) {
+    private void count(String service, DesiredTasks desired, int difference) {
         byService.merge(service, difference, Integer::sum);
         tasks += difference;
         freeMilliCpus -= difference * desired.reserved().milliCpus();
@@ -163,7 +163,7 @@ public final class Candidate {
      * assumed to come back with the runner and the resources that the task needs.
      */
     public String rejectionReason(Requirements task) {
-        ServiceTasks desired = task.desired();
+        DesiredTasks desired = task.desired();
         if (isLost) {
             return "lost";
         }
@@ -192,8 +192,9 @@ public final class Candidate {
                     ? "on a version that does not support secrets"
                     : "on a version that does not support all settings of this service";
         }
-        if (desired.maxPerNode() > 0 && tasksOf(task.service()) >= desired.maxPerNode()) {
-            return "at the limit of " + desired.maxPerNode() + " tasks per node";
+        int mostOnNode = desired.replicas().mostOnNode();
+        if (mostOnNode > 0 && tasksOf(task.service()) >= mostOnNode) {
+            return "at the limit of " + mostOnNode + " tasks per node";
         }
         if (isHostPortTaken(task)) {
             return "using the host-mode port for another service";

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.scheduler.placement;
 
 import io.dunlin.swarm.scheduler.TaskKinds;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeSelector {
     private final String service;
-    private final ServiceTasks desired;
+    private final DesiredTasks desired;
     private final Requirements requirements;
     private final Collection<Candidate> candidates;
 
     /**
      * Each node's topology groups for spreading tasks, such as its zone and then its rack. There is one group per
-     * {@linkplain ServiceTasks#spread placement preference}, in order of precedence.
+     * {@linkplain DesiredTasks#spread placement preference}, in order of precedence.
      */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 

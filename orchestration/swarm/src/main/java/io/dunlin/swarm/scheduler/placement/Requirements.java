@@ -6,7 +6,7 @@ import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
  * @param occupied the IDs of the nodes on which a task of a rival is running or stopping
  */
 public record Requirements(
-        String service, ServiceTasks desired, String kind, int level, Set<String> rivals, Set<String> occupied) {
+        String service, DesiredTasks desired, String kind, int level, Set<String> rivals, Set<String> occupied) {
     /** Returns the requirements of a task with the given specification, which need not be the current one. */
     public static Requirements of(
-            ClusterState state, ServiceEntry service, ServiceTasks desired, String run, String kind) {
+            ClusterState state, ServiceEntry service, DesiredTasks desired, String run, String kind) {
         int level = Math.max(desired.isJob() ? ClusterState.EXTENDED_LEVEL : 0, EncodedTaskSpec.minLevel(run));
         Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
                 ? Set.of()

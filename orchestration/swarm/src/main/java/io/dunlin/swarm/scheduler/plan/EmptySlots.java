@@ -1,11 +1,11 @@
 package io.dunlin.swarm.scheduler.plan;
 
 import io.dunlin.cluster.state.EncodedTaskSpec;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -17,9 +17,10 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
     private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(1);
 
     void fill() {
-        long free = plan.desired.maxConcurrent() == 0
+        int maxConcurrent = plan.desired.replicas().maxConcurrent();
+        long free = maxConcurrent == 0
                 ? Long.MAX_VALUE
-                : plan.desired.maxConcurrent()
+                : maxConcurrent
                         - plan.slots.values().stream().filter(this::isActive).count();
         Set<String> unplaceable = new HashSet<>();
         int missing = 0;
@@ -121,7 +122,7 @@ record EmptySlots(ServicePlan plan, TaskInspector inspector) {
                 .flatMap(slot -> plan.outdated(slot).stream())
                 .min(inspector.byValue())
                 .map(TaskEntry::run)
-                .or(() -> Optional.ofNullable(plan.settings.get(ServiceKeys.PREVIOUS_RUN)));
+                .or(() -> Rollouts.previousRun(plan.entry));
     }
 
     /** Returns whether a stopped task was still there when the service's specification was last replaced. */

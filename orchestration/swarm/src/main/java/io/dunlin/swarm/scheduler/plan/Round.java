@@ -10,7 +10,7 @@ import io.dunlin.cluster.state.Views;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -123,7 +123,7 @@ final class Round {
 
     /** Requests another step after the given time at the latest. */
     void repeatIn(Duration time) {
-        Duration wait = time.compareTo(ServiceTasks.MAX_UPDATE_DELAY) < 0 ? time : ServiceTasks.MAX_UPDATE_DELAY;
+        Duration wait = time.compareTo(DesiredTasks.MAX_UPDATE_DELAY) < 0 ? time : DesiredTasks.MAX_UPDATE_DELAY;
         nextStepIn = wait.compareTo(nextStepIn) < 0 ? wait : nextStepIn;
     }
 

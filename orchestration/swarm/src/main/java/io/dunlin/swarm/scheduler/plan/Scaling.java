@@ -46,7 +46,7 @@ record Scaling(ServicePlan plan) {
      * task continues its last one.
      */
     private void onePerReplica() {
-        int replicas = plan.desired.replicas();
+        int replicas = plan.desired.replicas().count();
         Set<String> keys = ProgressCodec.slots(plan.settings, ProgressCodec.SLOTS);
         keys.addAll(plan.finished);
         plan.slots.values().stream().filter(slot -> !slot.isEmpty()).forEach(slot -> keys.add(slot.key));

@@ -4,13 +4,13 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
-import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,10 +33,10 @@ final class ServicePlan {
     final Round round;
     final ServiceEntry entry;
     final String service;
-    final ServiceTasks desired;
+    final DesiredTasks desired;
 
     /** The policy that is in force, which is the rollback policy during a rollback. */
-    final UpdateConfig policy;
+    final UpdatePolicy policy;
 
     final TaskInspector inspector;
 
@@ -66,17 +66,19 @@ final class ServicePlan {
     private final Map<String, NodeSelector> selectors = new HashMap<>();
     private Optional<UpdateProgress> progress;
 
-    ServicePlan(Round round, ServiceEntry entry, ServiceTasks desired, Collection<TaskEntry> tasks) {
+    ServicePlan(Round round, ServiceEntry entry, DesiredTasks desired, Collection<TaskEntry> tasks) {
         this.round = round;
         this.entry = entry;
         this.service = entry.id();
         this.desired = desired;
         this.settings = new TreeMap<>(entry.settings());
         this.progress = UpdateProgress.read(settings);
-        this.policy = progress.filter(
+        boolean isRollingBack = progress.filter(
                         each -> each.state().isRollback() && !each.state().isCompleted())
-                .flatMap(_ -> desired.rollbackConfig())
-                .orElse(desired.updateConfig());
+                .isPresent();
+        this.policy = isRollingBack
+                ? desired.replicas().rollback()
+                : desired.replicas().update();
         this.inspector = new TaskInspector(round, desired, policy);
         this.finished = ProgressCodec.slots(settings, ProgressCodec.FINISHED);
         this.succeeded = ProgressCodec.slots(settings, ProgressCodec.SUCCEEDED);

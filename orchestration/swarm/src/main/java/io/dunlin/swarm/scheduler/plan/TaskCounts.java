@@ -5,9 +5,9 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,7 +28,7 @@ public record TaskCounts(int desired, int completed) {
      */
     public static TaskCounts of(
             ClusterState state, ParsedService service, Collection<TaskEntry> tasks, Set<String> down) {
-        ServiceTasks desired;
+        DesiredTasks desired;
         Set<String> succeeded;
         try {
             desired = service.desired();
@@ -37,7 +37,8 @@ public record TaskCounts(int desired, int completed) {
             return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
         }
         if (!desired.isGlobal()) {
-            return new TaskCounts(desired.replicas(), Math.min(desired.replicas(), succeeded.size()));
+            int replicas = desired.replicas().count();
+            return new TaskCounts(replicas, Math.min(replicas, succeeded.size()));
         }
         var nodes = new HashSet<>(succeeded);
         tasks.stream()

@@ -3,10 +3,10 @@ package io.dunlin.swarm.scheduler.plan;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
-import io.dunlin.swarm.service.stored.ServiceTasks;
-import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param policy the policy that is in force, which is the rollback policy during a rollback
  */
-record TaskInspector(Round round, ServiceTasks desired, UpdateConfig policy) {
+record TaskInspector(Round round, DesiredTasks desired, UpdatePolicy policy) {
     /** The number of recent failures from which a task is in a crash loop. */
     static final int CRASH_LOOP = 3;
 

@@ -5,9 +5,9 @@ import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.swarm.UpdatePolicy.FailureAction;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.ServiceTasks;
-import io.dunlin.swarm.service.stored.ServiceTasks.FailureAction;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.service.stored.UpdateProgress.State;
 import java.time.Duration;
@@ -43,9 +43,9 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         String failures = plan.failed.size() + " of " + Math.max(plan.failed.size(), plan.slots.size())
                 + " tasks failed after their " + subject;
         if (!isTolerable()) {
-            if (plan.policy.isRollbackOnFailure()
+            if (plan.policy.failureAction() == FailureAction.ROLLBACK
                     && !isRollback
-                    && plan.settings.containsKey(ServiceKeys.PREVIOUS_RUN)) {
+                    && Rollouts.previousRun(plan.entry).isPresent()) {
                 var rollback = new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0);
                 return Optional.of(rolledBack(rollback));
             }
@@ -67,8 +67,8 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
     private ServiceEntry rolledBack(UpdateProgress rollback) {
         ServiceEntry failed = plan.updated();
         ServiceEntry restored = ServiceVersions.rollsBackWhole(failed.settings())
-                ? ServiceTasks.revert(failed, rollback).orElseThrow()
-                : failed.settings(ServiceTasks.rollBack(failed.settings(), rollback));
+                ? Rollouts.revert(failed, rollback).orElseThrow()
+                : Rollouts.rollBack(failed, rollback).orElseThrow();
         // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
         var settings = new TreeMap<>(restored.settings());
         settings.remove(ServiceKeys.PREVIOUS_RUN);
@@ -89,7 +89,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
     }
 
     private boolean isTolerable() {
-        return plan.policy.onFailure() == FailureAction.CONTINUE
+        return plan.policy.failureAction() == FailureAction.CONTINUE
                 || (double) plan.failed.size() / Math.max(1, plan.slots.size()) <= plan.policy.maxFailureRatio();
     }
 

@@ -7,6 +7,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ public final class ParsedService {
 
     private final ServiceEntry entry;
     private final Map<Attachment, ServiceSpec> specs = new ConcurrentHashMap<>();
-    private final Supplier<ServiceTasks> desired;
+    private final Supplier<DesiredTasks> desired;
     private final Supplier<Reading> reading = once(this::read);
     private final Supplier<Optional<ServiceDefinition>> previous = once(this::readPrevious);
 
@@ -36,7 +37,7 @@ public final class ParsedService {
 
     public ParsedService(ServiceEntry entry) {
         this.entry = entry;
-        this.desired = once(() -> ServiceTasks.of(entry));
+        this.desired = once(() -> ReplicasCodec.read(entry));
     }
 
     /** Returns the error message for a service whose settings cannot be parsed, including recovery instructions. */
@@ -63,7 +64,7 @@ public final class ParsedService {
      *
      * @throws IllegalArgumentException if it is unreadable
      */
-    public ServiceTasks desired() {
+    public DesiredTasks desired() {
         return desired.get();
     }
 
@@ -94,9 +95,9 @@ public final class ParsedService {
                 .labels(ServiceCodec.labels(entry))
                 .annotations(ServiceCodec.annotations(entry));
         if (entry.hasTasks()) {
-            int count = (int) ServiceTasks.count(entry, 0);
+            int count = (int) ReplicasCodec.maxTasks(entry, 0);
             service = service.tasks(read(() -> TaskCodec.read(entry.run()), () -> UNREADABLE_TASK, failures))
-                    .replicas(read(() -> TaskCodec.replicas(desired()), () -> Replicas.of(count), failures));
+                    .replicas(read(() -> desired().replicas(), () -> Replicas.of(count), failures));
         }
         return new Reading(
                 service.policy(read(() -> PolicyCodec.read(entry), () -> PolicyCodec.readablePart(entry), failures)),

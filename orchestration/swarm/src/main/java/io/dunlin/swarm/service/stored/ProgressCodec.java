@@ -5,6 +5,7 @@ import static io.dunlin.cluster.state.ServiceKeys.declare;
 
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -81,7 +82,7 @@ public final class ProgressCodec {
 
     /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */
     public static long changedMillis(ServiceEntry service) {
-        return ServiceTasks.number(service.settings(), CHANGED);
+        return ReplicasCodec.number(service.settings(), CHANGED);
     }
 
     public static boolean isRolledBack(ServiceEntry service) {
@@ -121,7 +122,7 @@ public final class ProgressCodec {
             int range = word.indexOf(RANGE);
             if (range > 0) {
                 int last =
-                        Math.min(ServiceTasks.MAX_REPLICAS, Integer.parseInt(word.substring(range + RANGE.length())));
+                        Math.min(DesiredTasks.MAX_REPLICAS, Integer.parseInt(word.substring(range + RANGE.length())));
                 for (int slot = Math.max(1, Integer.parseInt(word.substring(0, range))); slot <= last; slot++) {
                     slots.add(Integer.toString(slot));
                 }

@@ -5,15 +5,14 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.EncodedTaskSpec;
-import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.UpdatePolicy;
-import io.dunlin.swarm.service.Constraint;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.spec.OptionKeys;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +20,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Converts a service's task settings to and from the cluster state. The managers interpret the replica count, placement
- * and update policy. The task specification is stored as JSON that is opaque to the managers and is parsed by the
- * nodes.
- */
+/** Converts a task specification to and from its stored text: the header of {@link EncodedTaskSpec}, and then JSON. */
 public final class TaskCodec {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final int MILLI = 1000;
 
     /**
      * The key that marks an image's specification as subject to the image's {@code HEALTHCHECK}. Version 0.2.0 ignored
@@ -40,102 +34,24 @@ public final class TaskCodec {
     private TaskCodec() {}
 
     /**
-     * Converts a task specification and its scheduling settings to their cluster state representation.
+     * Returns the desired state of a new service without registry credentials.
      *
-     * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
+     * @throws IllegalArgumentException if a constraint or preference is invalid, or the service is too large
      */
-    public static ServiceTasks of(TaskSpec spec, Replicas replicas) {
-        return of(spec, replicas, false);
+    public static DesiredTasks of(TaskSpec spec, Replicas replicas) {
+        return ReplicasCodec.of(write(spec, false), spec.kind(), replicas);
     }
 
     /**
-     * Works like {@link #of(TaskSpec, Replicas)}.
+     * Returns the desired state for an existing entry. An unchanged specification keeps its stored text, because any
+     * difference would start a rolling update.
      *
      * @param hasCredentials whether the service has registry credentials, so that its tasks must not be placed on nodes of
      *     version 0.2.0
      */
-    public static ServiceTasks of(TaskSpec spec, Replicas replicas, boolean hasCredentials) {
-        return of(write(spec, hasCredentials), spec, replicas);
-    }
-
-    /**
-     * Converts the settings of an existing service. An unchanged specification keeps its stored text, because any
-     * difference would start a rolling update.
-     *
-     * @param stored the service's current encoded specification
-     */
-    public static ServiceTasks update(String stored, TaskSpec spec, Replicas replicas) {
-        return update(stored, spec, replicas, false);
-    }
-
-    /** Works like {@link #update(String, TaskSpec, Replicas)}, for a service that may have registry credentials. */
-    public static ServiceTasks update(String stored, TaskSpec spec, Replicas replicas, boolean hasCredentials) {
-        return of(read(stored).equals(spec) ? stored : write(spec, hasCredentials), spec, replicas);
-    }
-
-    private static ServiceTasks of(String run, TaskSpec spec, Replicas replicas) {
-        return new ServiceTasks(
-                run,
-                spec.kind(),
-                replicas.isOnEveryNode() ? ServiceTasks.GLOBAL : replicas.count(),
-                replicas.constraints().stream().map(Constraint::parse).toList(),
-                replicas.spread(),
-                new Resources(Math.round(replicas.reservedCpus() * MILLI), replicas.reservedMemory()),
-                replicas.mostOnNode(),
-                config(replicas.update()),
-                replicas.hasRollbackPolicy() ? Optional.of(config(replicas.rollback())) : Optional.empty(),
-                replicas.isJob(),
-                replicas.maxConcurrent());
-    }
-
-    private static ServiceTasks.UpdateConfig config(UpdatePolicy policy) {
-        return new ServiceTasks.UpdateConfig(
-                policy.parallelism(),
-                policy.delay(),
-                policy.monitor(),
-                policy.maxFailureRatio(),
-                policy.isStartFirst(),
-                ServiceTasks.FailureAction.valueOf(policy.failureAction().name()));
-    }
-
-    private static UpdatePolicy policy(ServiceTasks.UpdateConfig config) {
-        return UpdatePolicy.DEFAULT
-                .parallelism(config.parallelism())
-                .delay(config.delay())
-                .monitor(config.monitor())
-                .maxFailureRatio(config.maxFailureRatio())
-                .startFirst(config.isStartFirst())
-                .failureAction(
-                        UpdatePolicy.FailureAction.valueOf(config.onFailure().name()));
-    }
-
-    private static Replicas mode(ServiceTasks tasks) {
-        if (tasks.isGlobal()) {
-            return tasks.isJob() ? Replicas.globalJob() : Replicas.onEveryNode();
-        }
-        return tasks.isJob()
-                ? Replicas.job(tasks.replicas()).maxConcurrent(tasks.maxConcurrent())
-                : Replicas.of(tasks.replicas());
-    }
-
-    /** Returns the stored scheduling settings. */
-    public static Replicas replicas(ServiceTasks tasks) {
-        Replicas replicas = mode(tasks);
-        for (Constraint constraint : tasks.constraints()) {
-            replicas = replicas.constraint(constraint.toString());
-        }
-        for (String key : tasks.spread()) {
-            replicas = replicas.spread(key);
-        }
-        replicas = tasks.rollbackConfig()
-                .map(TaskCodec::policy)
-                .map(replicas::rollback)
-                .orElse(replicas);
-        return replicas.reserve(
-                        (double) tasks.reserved().milliCpus() / MILLI,
-                        tasks.reserved().memoryBytes())
-                .mostOnNode(tasks.maxPerNode())
-                .update(policy(tasks.updateConfig()));
+    public static DesiredTasks update(ServiceEntry service, TaskSpec spec, Replicas replicas, boolean hasCredentials) {
+        boolean isUnchanged = service.hasTasks() && read(service.run()).equals(spec);
+        return ReplicasCodec.of(isUnchanged ? service.run() : write(spec, hasCredentials), spec.kind(), replicas);
     }
 
     private static String write(TaskSpec spec, boolean hasCredentials) {

@@ -18,7 +18,6 @@ import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner.Step;
 import io.dunlin.swarm.service.stored.ParsedServices;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
@@ -40,7 +39,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>The CLI sends the service to a manager's control API, which calls {@link io.dunlin.swarm.Swarm#createService}.
  *       An embedding application calls that method directly.
- *   <li>{@code ServiceChanges} validates the service and encodes its desired state as {@link ServiceTasks}.
+ *   <li>{@code ServiceChanges} validates the service, and encodes it as a {@link ServiceEntry}.
  *   <li>The leader commits {@link Command.CreateService} to the Raft log. Every manager applies the command to its
  *       {@link ClusterState}, which allocates the virtual IPs and published ports. The CLI then receives its response.
  *   <li>On the leader, this class detects the state change in its next reconciliation round. It adds information that

@@ -9,7 +9,8 @@ import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class SecretsOfTasksTest {
     private final TaskSwarm swarm = new TaskSwarm();
 
-    private static ServiceTasks with(String... secrets) {
-        return ServiceTasks.of(TaskSwarm.PROGRAM, new EncodedTaskSpec(List.of(secrets), "run").text(), 2);
+    private static DesiredTasks with(String... secrets) {
+        return TaskSwarm.desired(new EncodedTaskSpec(List.of(secrets), "run").text(), Replicas.of(2));
     }
 
     private Outcome create(String name, String sealed) {
@@ -47,10 +48,7 @@ class SecretsOfTasksTest {
         assertThat(swarm.ask(remove)).asString().contains("in use by service web");
         swarm.settle();
         assertThat(swarm.ask(remove)).isEqualTo(Outcome.DONE);
-        assertThat(ServiceTasks.rollBack(
-                        swarm.state.service("web").orElseThrow().settings(), 0))
-                .as("the way back")
-                .isEmpty();
+        assertThat(swarm.rolledBack("web")).as("the way back").isEmpty();
     }
 
     @Test

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.swarm.service.stored.ServiceTasks;
-import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
-import java.time.Duration;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.service.DesiredTasks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ class TaskPlannerPropertyTest {
     private static final int STEPS = 25;
 
     private TaskSwarm swarm = new TaskSwarm();
-    private final Map<String, ServiceTasks> services = new HashMap<>();
+    private final Map<String, DesiredTasks> services = new HashMap<>();
 
     private void change(Random random, int step) {
         List<String> workers = swarm.state.nodes().stream()
@@ -55,17 +54,13 @@ class TaskPlannerPropertyTest {
     }
 
     private void change(String service, Random random) {
-        ServiceTasks before = services.get(service);
+        DesiredTasks before = services.get(service);
         boolean isOnEveryNode = before == null ? random.nextInt(4) == 0 : before.isGlobal();
-        var tasks = new ServiceTasks(
-                "v" + random.nextInt(3),
-                TaskSwarm.PROGRAM,
-                isOnEveryNode ? ServiceTasks.GLOBAL : random.nextInt(10),
-                List.of(),
-                List.of(),
-                Resources.NONE,
-                0,
-                new UpdateConfig(random.nextInt(3), Duration.ZERO, random.nextBoolean(), false));
+        String run = "v" + random.nextInt(3);
+        Replicas replicas = isOnEveryNode ? Replicas.onEveryNode() : Replicas.of(random.nextInt(10));
+        UpdatePolicy policy =
+                UpdatePolicy.DEFAULT.parallelism(random.nextInt(3)).startFirst(random.nextBoolean());
+        DesiredTasks tasks = TaskSwarm.desired(run, replicas.update(policy));
         services.put(service, tasks);
         if (before == null) {
             swarm.create(service, tasks);
@@ -107,7 +102,7 @@ class TaskPlannerPropertyTest {
         }
     }
 
-    private void check(String service, ServiceTasks wanted) {
+    private void check(String service, DesiredTasks wanted) {
         List<TaskEntry> running = swarm.running(service);
         List<String> open = open();
         if (wanted.isGlobal()) {
@@ -115,7 +110,7 @@ class TaskPlannerPropertyTest {
                     .doesNotHaveDuplicates()
                     .containsAll(open);
         } else if (!open.isEmpty()) {
-            assertThat(running).hasSize(wanted.replicas());
+            assertThat(running).hasSize(wanted.replicas().count());
             assertThat(running.stream().map(TaskEntry::slot)).doesNotHaveDuplicates();
         }
         if (!open.isEmpty()) {
@@ -134,7 +129,7 @@ class TaskPlannerPropertyTest {
         for (int i = 0; i < nodes; i++) {
             swarm.add("n" + i, "z");
         }
-        swarm.create("web", ServiceTasks.of(TaskSwarm.PROGRAM, "v1", replicas));
+        swarm.create("web", TaskSwarm.desired("v1", Replicas.of(replicas)));
         swarm.settle();
         Map<String, Long> counts =
                 swarm.running("web").stream().collect(Collectors.groupingBy(TaskEntry::node, Collectors.counting()));

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.scheduler.plan;
 
+import static io.dunlin.swarm.scheduler.plan.TaskSwarm.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,14 +16,15 @@ import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.service.Constraint;
-import io.dunlin.swarm.service.stored.ServiceTasks;
-import io.dunlin.swarm.service.stored.ServiceTasks.UpdateConfig;
+import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TaskPlannerTest {
+    private static final UpdatePolicy START_FIRST = UpdatePolicy.DEFAULT.startFirst(true);
+
     private final TaskSwarm swarm = new TaskSwarm();
 
     @BeforeEach
@@ -39,12 +43,12 @@ class TaskPlannerTest {
         swarm.add("c", "west");
     }
 
-    private static ServiceTasks tasks(int replicas) {
-        return ServiceTasks.of(TaskSwarm.PROGRAM, "v1", replicas);
+    private static DesiredTasks tasks(int replicas) {
+        return desired("v1", Replicas.of(replicas));
     }
 
-    private static ServiceTasks renewed(String run, UpdateConfig renewal) {
-        return new ServiceTasks(run, TaskSwarm.PROGRAM, 3, List.of(), List.of(), Resources.NONE, 0, renewal);
+    private static DesiredTasks renewed(String run, UpdatePolicy policy) {
+        return desired(run, Replicas.of(3).update(policy));
     }
 
     private List<String> nodes(String service) {
@@ -55,17 +59,7 @@ class TaskPlannerTest {
 
     @Test
     void tasksAreSpreadOverZonesBeforeNodes() {
-        swarm.create(
-                "web",
-                new ServiceTasks(
-                        "v1",
-                        TaskSwarm.PROGRAM,
-                        4,
-                        List.of(),
-                        List.of("node.labels.zone"),
-                        Resources.NONE,
-                        0,
-                        UpdateConfig.DEFAULT));
+        swarm.create("web", desired("v1", Replicas.of(4).spread("node.labels.zone")));
         swarm.settle();
         assertThat(nodes("web")).containsExactly("a", "b", "c", "c");
     }
@@ -75,15 +69,7 @@ class TaskPlannerTest {
         swarm.lost.add("c");
         swarm.create(
                 "web",
-                new ServiceTasks(
-                        "v1",
-                        TaskSwarm.PROGRAM,
-                        3,
-                        List.of(Constraint.parse("node.hostname != a")),
-                        List.of(),
-                        new Resources(600, 0),
-                        0,
-                        UpdateConfig.DEFAULT));
+                desired("v1", Replicas.of(3).constraint("node.hostname != a").reserve(0.6, 0)));
         assertThat(swarm.step().waiting())
                 .containsEntry(
                         "web",
@@ -92,7 +78,7 @@ class TaskPlannerTest {
 
     @Test
     void nodesThatCannotRunATaskGetNone() {
-        swarm.create("web", ServiceTasks.of("image", "nginx", 1));
+        swarm.create("web", ReplicasCodec.of("nginx", "image", Replicas.of(1)));
         assertThat(swarm.step().waiting().get("web")).contains("3 are unable to run tasks of this kind (image)");
     }
 
@@ -107,21 +93,8 @@ class TaskPlannerTest {
                 .isEqualTo(Outcome.DONE);
         String extended = new EncodedTaskSpec(List.of(), List.of(), 7, "v1").text();
         swarm.create("plain", tasks(3));
-        swarm.create("extended", ServiceTasks.of(TaskSwarm.PROGRAM, extended, ServiceTasks.GLOBAL));
-        swarm.create(
-                "job",
-                new ServiceTasks(
-                        "v1",
-                        TaskSwarm.PROGRAM,
-                        4,
-                        List.of(),
-                        List.of(),
-                        Resources.NONE,
-                        0,
-                        UpdateConfig.DEFAULT,
-                        Optional.empty(),
-                        true,
-                        0));
+        swarm.create("extended", desired(extended, Replicas.onEveryNode()));
+        swarm.create("job", desired("v1", Replicas.job(4)));
         swarm.settle();
         assertThat(nodes("plain")).containsExactly("a", "b", "c");
         assertThat(nodes("extended")).containsExactly("b", "c");
@@ -132,7 +105,7 @@ class TaskPlannerTest {
     void progressIsIgnoredOnceAnEarlierReleaseHasReplacedTheSpecification() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("bad", UpdateConfig.DEFAULT));
+        swarm.update("web", renewed("bad", UpdatePolicy.DEFAULT));
         for (int i = 0; i < 5; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));
@@ -152,17 +125,7 @@ class TaskPlannerTest {
     void constraintsAreCountedBeforeKinds() {
         reportNoKinds("b", new Resources(1000, 1 << 20));
         reportNoKinds("c", new Resources(1000, 1 << 20));
-        swarm.create(
-                "web",
-                new ServiceTasks(
-                        "v1",
-                        TaskSwarm.PROGRAM,
-                        1,
-                        List.of(Constraint.parse("node.hostname == c")),
-                        List.of(),
-                        Resources.NONE,
-                        0,
-                        UpdateConfig.DEFAULT));
+        swarm.create("web", desired("v1", Replicas.of(1).constraint("node.hostname == c")));
         assertThat(swarm.step().waiting().get("web"))
                 .endsWith("2 are excluded by the constraint node.hostname==c, 1 is unable to run tasks of this kind"
                         + " (program); " + TaskKinds.remedy(TaskSwarm.PROGRAM));
@@ -181,7 +144,7 @@ class TaskPlannerTest {
 
     @Test
     void oneTaskRunsOnEveryNodeThatFits() {
-        swarm.create("agent", tasks(ServiceTasks.GLOBAL));
+        swarm.create("agent", desired("v1", Replicas.onEveryNode()));
         swarm.settle();
         assertThat(nodes("agent")).containsExactly("a", "b", "c");
         swarm.add("d", "west");
@@ -228,7 +191,7 @@ class TaskPlannerTest {
 
     @Test
     void aDrainedNodesTasksStopOnceReplacementsRun() {
-        swarm.create("web", renewed("v1", new UpdateConfig(1, Duration.ZERO, true, false)));
+        swarm.create("web", renewed("v1", START_FIRST));
         swarm.settle();
         swarm.set("a", Availability.DRAIN, "east");
         swarm.step();
@@ -251,7 +214,7 @@ class TaskPlannerTest {
     void aRollingUpdateHonorsParallelismAndDelay() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("v2", new UpdateConfig(2, Duration.ofSeconds(10), true, false)));
+        swarm.update("web", renewed("v2", START_FIRST.parallelism(2).delay(Duration.ofSeconds(10))));
         for (int exchanged : new int[] {2, 3}) {
             assertThat(swarm.step().command().started()).hasSize(exchanged == 2 ? 2 : 1);
             assertThat(swarm.running("web"))
@@ -278,7 +241,7 @@ class TaskPlannerTest {
     void updatesAreStopFirstByDefault() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
+        swarm.update("web", renewed("v2", UpdatePolicy.DEFAULT));
         for (int i = 1; i <= 3; i++) {
             assertThat(swarm.step().command().stopped()).hasSize(1);
             assertThat(swarm.step().isEmpty()).as("it has not ended yet").isTrue();
@@ -302,18 +265,12 @@ class TaskPlannerTest {
     void tasksStayIfNoNodeCanRunTheirReplacements() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        var large = new Resources(0, 1L << 40);
-        swarm.update(
-                "web",
-                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, List.of(), List.of(), large, 0, UpdateConfig.DEFAULT));
+        swarm.update("web", desired("v2", Replicas.of(3).reserve(0, 1L << 40)));
         assertThat(swarm.step().waiting().get("web")).contains("3 are short of memory");
         swarm.settle();
         assertThat(swarm.running("web")).hasSize(3).allMatch(task -> task.run().equals("v1"));
 
-        List<Constraint> typo = List.of(Constraint.parse("node.labels.zone==est"));
-        swarm.update(
-                "web",
-                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, typo, List.of(), Resources.NONE, 0, UpdateConfig.DEFAULT));
+        swarm.update("web", desired("v2", Replicas.of(3).constraint("node.labels.zone==est")));
         swarm.settle();
         assertThat(swarm.running("web")).hasSize(3);
     }
@@ -324,7 +281,7 @@ class TaskPlannerTest {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.unresponsive.add("b");
-        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
+        swarm.update("web", renewed("v2", UpdatePolicy.DEFAULT));
         swarm.settle();
         assertThat(swarm.running("web").stream().filter(TaskEntry::isWanted).map(TaskEntry::run))
                 .containsExactly("v2", "v2", "v2");
@@ -349,9 +306,8 @@ class TaskPlannerTest {
     @Test
     void aRollbackKeepsTheReplicaCount() {
         swarm.create("web", tasks(1));
-        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
-        var before =
-                ServiceTasks.rollBack(swarm.state.service("web").orElseThrow().settings(), 0);
+        swarm.update("web", renewed("v2", UpdatePolicy.DEFAULT));
+        var before = swarm.rolledBack("web").orElseThrow().settings();
         assertThat(before).containsEntry("run", "v1").containsEntry("tasks.replicas", "3");
     }
 
@@ -359,7 +315,7 @@ class TaskPlannerTest {
     void anUpdatePausesWhenNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("bad", UpdateConfig.DEFAULT));
+        swarm.update("web", renewed("bad", UpdatePolicy.DEFAULT));
         for (int i = 0; i < 10; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));
@@ -371,7 +327,7 @@ class TaskPlannerTest {
     void anUpdateRollsBackWhenNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("bad", new UpdateConfig(1, Duration.ZERO, true, true)));
+        swarm.update("web", renewed("bad", START_FIRST.failureAction(UpdatePolicy.FailureAction.ROLLBACK)));
         for (int i = 0; i < 10; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));

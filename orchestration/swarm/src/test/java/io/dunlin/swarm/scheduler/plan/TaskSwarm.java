@@ -15,12 +15,17 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.ParsedServices;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -71,22 +76,24 @@ final class TaskSwarm {
         commit(new Command.RemoveNode(id, false));
     }
 
-    /** Creates a service whose ID equals its name. */
-    void create(String service, ServiceTasks tasks) {
-        ServiceEntry entry = ServiceEntry.of(service, "backend", service);
-        commit(new Command.CreateService(new ServiceEntry(
-                entry.id(),
-                entry.network(),
-                entry.name(),
-                false,
-                List.of(),
-                List.of(),
-                tasks.applyTo(entry.settings(), nowMillis))));
+    /** Returns the desired state of programs, whose specification can be any text. */
+    static DesiredTasks desired(String run, Replicas replicas) {
+        return ReplicasCodec.of(run, PROGRAM, replicas);
     }
 
-    void update(String service, ServiceTasks tasks) {
+    Optional<ServiceEntry> rolledBack(String service) {
+        return Rollouts.rollBack(state.service(service).orElseThrow(), UpdateProgress.started(true, nowMillis));
+    }
+
+    /** Creates a service whose ID equals its name. */
+    void create(String service, DesiredTasks tasks) {
+        ServiceEntry entry = ServiceEntry.of(service, "backend", service).hasVip(false);
+        commit(new Command.CreateService(Rollouts.apply(entry, tasks, nowMillis)));
+    }
+
+    void update(String service, DesiredTasks tasks) {
         ServiceEntry entry = state.service(service).orElseThrow();
-        commit(new Command.UpdateService(service, List.of(), tasks.applyTo(entry.settings(), nowMillis)));
+        commit(Command.UpdateService.ifUnchanged(entry, Rollouts.apply(entry, tasks, nowMillis)));
     }
 
     TaskPlanner.Step plan() {

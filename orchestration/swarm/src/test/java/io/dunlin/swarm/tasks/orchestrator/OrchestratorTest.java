@@ -22,7 +22,6 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.security.SecureRandom;
@@ -112,7 +111,7 @@ class OrchestratorTest {
     }
 
     private TaskSpec desiredSpec() {
-        return TaskCodec.read(ServiceTasks.of(swarm.service()).run());
+        return TaskCodec.read(swarm.service().run());
     }
 
     private static Replicas updatedOneByOne(Duration delay, boolean isStartFirst, boolean isRolledBack) {

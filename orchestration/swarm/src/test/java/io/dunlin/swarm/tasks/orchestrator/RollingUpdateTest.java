@@ -12,7 +12,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.service.stored.UpdateProgress.State;
 import io.dunlin.swarm.tasks.SteppedSwarm;
@@ -118,7 +118,7 @@ class RollingUpdateTest {
         agents.fails = (_, _) -> true;
         agents.run(60);
         assertThat(agents.progress().state()).isEqualTo(State.ROLLBACK_PAUSED);
-        assertThat(ServiceTasks.rollBack(agents.swarm.service().settings(), 0))
+        assertThat(Rollouts.rollBack(agents.swarm.service(), UpdateProgress.started(true, 0)))
                 .as("a manual rollback to the failed version")
                 .isEmpty();
     }

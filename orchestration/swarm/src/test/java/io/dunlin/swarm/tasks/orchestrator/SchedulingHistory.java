@@ -9,13 +9,13 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
-import io.dunlin.swarm.service.stored.ServiceTasks;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -127,16 +127,14 @@ final class SchedulingHistory {
         }
         invariants.beforeChange();
         if (action == 2) {
-            SortedMap<String, String> settings = ServiceTasks.rollBack(
-                    swarm.service(WEB).settings(), time.host.clock().millis());
-            if (!settings.isEmpty()) {
+            var started = UpdateProgress.started(true, time.host.clock().millis());
+            Rollouts.rollBack(swarm.service(WEB), started).ifPresent(after -> {
                 swarm.log("roll back");
-                swarm.commit(new Command.UpdateService(WEB, List.of(), settings));
-            }
+                swarm.commit(new Command.UpdateService(WEB, List.of(), after.settings()));
+            });
         } else if (action == 3) { // This also resumes a paused update.
             web = web.isOnEveryNode() ? web : web.count(1 + random.nextInt(4));
-            swarm.deploy(
-                    WEB, TaskCodec.read(ServiceTasks.of(swarm.service(WEB)).run()), web);
+            swarm.deploy(WEB, TaskCodec.read(swarm.service(WEB).run()), web);
         } else {
             Behavior behavior = pick(Behavior.values());
             swarm.deploy(WEB, (behavior == Behavior.COMPLETES ? Behavior.CRASHES : behavior).spec(versions++), web);

@@ -5,8 +5,8 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.stored.ParsedService;
-import io.dunlin.swarm.service.stored.ServiceTasks;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
@@ -148,15 +148,15 @@ final class SchedulingInvariants {
     }
 
     private void checkStop(TaskEntry task, List<TaskEntry> wanted) {
-        ServiceTasks desired = ServiceTasks.of(swarm.service(WEB));
+        DesiredTasks desired = new ParsedService(swarm.service(WEB)).desired();
         if (isBad(task.run()) || !isBad(desired.run())) {
             return;
         }
         count("good tasks stopped during a bad update");
-        int parallelism = desired.updateConfig().parallelism();
+        int parallelism = desired.replicas().update().parallelism();
         long slots = desired.isGlobal()
                 ? swarm.hosts.stream().filter(this::isEligible).count()
-                : desired.replicas();
+                : desired.replicas().count();
         boolean isAllAtOnce = isStopFirst && (parallelism == 0 || parallelism >= slots);
         mustRecover &= !isAllAtOnce || isDrained(task);
         if (wanted.stream().anyMatch(this::isHealthy)) {
@@ -206,7 +206,7 @@ final class SchedulingInvariants {
     }
 
     void checkRecovery() {
-        if (mustRecover && isBad(ServiceTasks.of(swarm.service(WEB)).run())) {
+        if (mustRecover && isBad(swarm.service(WEB).run())) {
             count("recoveries during a bad update");
             require(hasRecovered(), LAST_HEALTHY, "none is left after all faults were repaired");
         }
@@ -227,9 +227,9 @@ final class SchedulingInvariants {
 
     /** Returns what is still missing from the desired state; empty if nothing is. */
     String divergence() {
-        ServiceTasks web = ServiceTasks.of(swarm.service(WEB));
+        DesiredTasks web = new ParsedService(swarm.service(WEB)).desired();
         String version = String.join(" ", TaskCodec.read(web.run()).command());
-        int replicas = web.isGlobal() ? swarm.hosts.size() : web.replicas();
+        int replicas = web.isGlobal() ? swarm.hosts.size() : web.replicas().count();
         List<SimulatedProcess> processes = swarm.processes(WEB);
         if (processes.size() != replicas
                 || processes.stream().map(process -> process.slot).distinct().count() != replicas
@@ -245,9 +245,11 @@ final class SchedulingInvariants {
             return "the update is " + UpdateProgress.of(swarm.service(WEB));
         }
         var job = new ParsedService(swarm.service(BATCH));
-        ServiceTasks batch = job.desired();
+        DesiredTasks batch = job.desired();
         TaskCounts counts = swarm.read(state -> TaskCounts.of(state, job, swarm.tasks(BATCH), Set.of()));
-        if (!isRunOnce && counts.completed() != (batch.isGlobal() ? swarm.hosts.size() : batch.replicas())) {
+        int completions =
+                batch.isGlobal() ? swarm.hosts.size() : batch.replicas().count();
+        if (!isRunOnce && counts.completed() != completions) {
             return "the job has " + counts;
         }
         return swarm.processes(BATCH).isEmpty() ? "" : "these still run: " + swarm.processes(BATCH);

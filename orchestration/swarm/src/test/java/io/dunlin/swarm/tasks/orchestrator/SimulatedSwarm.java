@@ -15,6 +15,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.service.stored.UpdateProgress;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -152,12 +152,12 @@ final class SimulatedSwarm {
         ServiceEntry entry = exists
                 ? service(name)
                 : ServiceCodec.entry(name, NETWORK, ServiceSpec.named(name).port(80));
-        SortedMap<String, String> settings = TaskCodec.of(spec, replicas)
-                .applyTo(entry.settings(), time.host.clock().millis());
+        ServiceEntry after = Rollouts.apply(
+                entry, TaskCodec.of(spec, replicas), time.host.clock().millis());
         commit(
                 exists
-                        ? new Command.UpdateService(name, List.of(), settings)
-                        : new Command.CreateService(entry.settings(settings)));
+                        ? new Command.UpdateService(name, List.of(), after.settings())
+                        : new Command.CreateService(after));
     }
 
     void setAvailability(SimulatedHost host, Availability availability) {
