@@ -32,6 +32,14 @@ public final class ServiceVersions {
     private static final String PORTS = "entry.ports";
     private static final String HAS_VIP = "entry.hasVip";
 
+    /** What the scheduler restores if an update fails and its policy asks for a rollback. */
+    public enum Rollback {
+        /** Only the task specification. */
+        TASKS,
+        /** The whole definition, as Docker does. */
+        DEFINITION
+    }
+
     private ServiceVersions() {}
 
     static SortedMap<String, String> definition(ServiceEntry service) {
@@ -59,10 +67,8 @@ public final class ServiceVersions {
     /**
      * Returns an updated service that remembers its definition before the update. An update that changes nothing keeps
      * the earlier record.
-     *
-     * @param isAutomatic whether an automatic rollback restores the whole definition, or only the task specification
      */
-    public static ServiceEntry remember(ServiceEntry before, ServiceEntry after, boolean isAutomatic) {
+    public static ServiceEntry remember(ServiceEntry before, ServiceEntry after, Rollback rollback) {
         if (!differ(before, after)) {
             return after;
         }
@@ -78,7 +84,7 @@ public final class ServiceVersions {
                 settings.put(PREFIX + key, value == null || key.equals(ServiceKeys.RUN) ? "" : "=" + value);
             }
         }
-        if (isAutomatic) {
+        if (rollback == Rollback.DEFINITION) {
             settings.put(IS_AUTOMATIC, "");
         }
         return after.settings(settings);
@@ -94,9 +100,10 @@ public final class ServiceVersions {
         settings.keySet().removeIf(ServiceVersions::isPrevious);
     }
 
-    /** Returns whether the latest update changed the task specification, and asked to be rolled back as a whole. */
-    public static boolean rollsBackWhole(Map<String, String> settings) {
-        return settings.containsKey(IS_AUTOMATIC) && hasChangedRun(settings);
+    /** Returns the kind of rollback that the latest update asked for, provided that it changed the task specification. */
+    public static Rollback automaticRollback(ServiceEntry service) {
+        boolean isWhole = service.settings().containsKey(IS_AUTOMATIC) && hasChangedRun(service.settings());
+        return isWhole ? Rollback.DEFINITION : Rollback.TASKS;
     }
 
     /** Returns a copy whose automatic rollback restores only the task specification. */

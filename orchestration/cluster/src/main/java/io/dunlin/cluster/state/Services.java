@@ -180,7 +180,7 @@ final class Services {
     void discardRollback(String id) {
         byId.computeIfPresent(
                 id,
-                (_, service) -> ServiceVersions.rollsBackWhole(service.settings())
+                (_, service) -> ServiceVersions.automaticRollback(service) == ServiceVersions.Rollback.DEFINITION
                         ? ServiceVersions.withTaskRollback(service)
                         : service.withoutRollback());
     }

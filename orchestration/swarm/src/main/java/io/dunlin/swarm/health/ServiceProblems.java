@@ -9,8 +9,9 @@ import io.dunlin.node.Problem;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedService;
-import io.dunlin.swarm.service.stored.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,8 +127,8 @@ final class ServiceProblems {
             List<TaskEntry> tasks,
             Optional<String> unplaced,
             long nowMillis) {
-        if (UpdateProgress.of(service)
-                .filter(update -> update.state().isPaused())
+        if (ProgressCodec.update(service)
+                .filter(UpdateProgress::isPaused)
                 .isPresent()) {
             return Optional.of("a new task has failed");
         }

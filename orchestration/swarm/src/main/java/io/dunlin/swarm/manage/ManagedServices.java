@@ -28,7 +28,6 @@ import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
@@ -73,9 +72,6 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
             Optional<Instant> tasksChanged,
             AccessPolicy policy)
             implements SwarmService {}
-
-    private record UpdateSnapshot(State state, String message, Instant started, Optional<Instant> completed)
-            implements UpdateStatus {}
 
     /**
      * A service, with what only the rest of the cluster state tells about it.
@@ -191,7 +187,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 stored.labels(),
                 summary.counts().desired(),
                 summary.counts().completed(),
-                UpdateProgress.of(service).map(ManagedServices::describe),
+                ProgressCodec.update(service).map(UpdateStatus.class::cast),
                 stored.annotations(),
                 RevisionCheck.describe(listed.revision()),
                 parsed.previous().map(previous -> previous.network(networkNames.apply(listed.previousNetwork()))),
@@ -216,16 +212,6 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 attachment.vips().stream()
                         .map(vip -> new IpAddress(vip.high(), vip.low()))
                         .toList());
-    }
-
-    private static UpdateStatus describe(UpdateProgress progress) {
-        return new UpdateSnapshot(
-                UpdateStatus.State.valueOf(progress.state().name()),
-                progress.message(),
-                Instant.ofEpochMilli(progress.startedMillis()),
-                Optional.of(progress.completedMillis())
-                        .filter(millis -> millis != 0)
-                        .map(Instant::ofEpochMilli));
     }
 
     SwarmService find(@Nullable String network, String name) throws IOException {

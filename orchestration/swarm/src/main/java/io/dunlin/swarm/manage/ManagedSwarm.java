@@ -34,7 +34,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -253,7 +252,7 @@ public final class ManagedSwarm implements Swarm {
             throws IOException {
         var _ = member.requireManager();
         String id = services.findReadable(network, service).id();
-        changes.update(id, Optional.empty(), change);
+        changes.update(id, change);
         return services.find(null, id);
     }
 
@@ -263,7 +262,7 @@ public final class ManagedSwarm implements Swarm {
             throws IOException {
         var _ = member.requireManager();
         String id = services.findReadable(network, service).id();
-        changes.update(id, Optional.of(new RevisionCheck("service " + service, expectedIndex)), change);
+        changes.update(id, new RevisionCheck("service " + service, expectedIndex), change);
         return services.find(null, id);
     }
 

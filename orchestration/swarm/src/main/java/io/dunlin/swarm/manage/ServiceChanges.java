@@ -10,6 +10,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
+import io.dunlin.cluster.state.ServiceVersions.Rollback;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.RegistryCredentials;
@@ -20,6 +21,7 @@ import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.ServiceJson;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.CredentialsCodec;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.PortCodec;
@@ -27,7 +29,6 @@ import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -80,13 +81,18 @@ record ServiceChanges(ClusterMember member, Host host) {
         return manager.find(state -> state.service(id)).id();
     }
 
-    /**
-     * Changes the definition of a service.
-     *
-     * @param check the revision that the service must have, if any
-     */
-    void update(String id, Optional<RevisionCheck> check, UnaryOperator<ServiceDefinition> change) throws IOException {
-        commit(id, check, entry -> {
+    /** Changes the definition of a service. An automatic rollback restores only the task specification. */
+    void update(String id, UnaryOperator<ServiceDefinition> change) throws IOException {
+        commit(id, Optional.empty(), Rollback.TASKS, redefinition(change));
+    }
+
+    /** Changes the definition of a service that has a given revision. An automatic rollback restores all of it. */
+    void update(String id, RevisionCheck check, UnaryOperator<ServiceDefinition> change) throws IOException {
+        commit(id, Optional.of(check), Rollback.DEFINITION, redefinition(change));
+    }
+
+    private Change redefinition(UnaryOperator<ServiceDefinition> change) {
+        return entry -> {
             ServiceNetworks networks = networks();
             var parsed = new ParsedService(entry);
             ServiceDefinition before = parsed.definition().network(networks.nameOf(entry.network()));
@@ -104,7 +110,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
             boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
             return withTasks(ServiceCodec.withMode(updated, after.spec().mode(), needsVip), spec, after);
-        });
+        };
     }
 
     private static void requireCompatible(ServiceDefinition before, ServiceDefinition after) {
@@ -179,7 +185,7 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** Replaces the published ports. Unlike {@link #update}, this does not resume a paused update. */
     void publish(String id, List<PublishedPort> published) throws IOException {
-        commit(id, Optional.empty(), before -> {
+        commit(id, Optional.empty(), Rollback.TASKS, before -> {
             ServiceSpec spec = ServiceCodec.requestedSpec(before);
             PublishedPort.check(spec, published);
             boolean needsVip = before.hasVip() || published.stream().anyMatch(port -> !port.isOnHost());
@@ -188,7 +194,7 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     void rollBack(String id) throws IOException {
-        commit(id, Optional.empty(), before -> {
+        commit(id, Optional.empty(), Rollback.TASKS, before -> {
             Optional<ServiceEntry> after = Rollouts.rollBack(before, rollbackStarted());
             if (after.isEmpty() && Rollouts.revert(before, rollbackStarted()).isPresent()) {
                 throw Rejections.invalid(
@@ -204,11 +210,12 @@ record ServiceChanges(ClusterMember member, Host host) {
         commit(
                 id,
                 Optional.of(check),
+                Rollback.DEFINITION,
                 before -> Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before)));
     }
 
     private UpdateProgress rollbackStarted() {
-        return UpdateProgress.started(true, host.clock().millis());
+        return UpdateProgress.begin(true, host.clock().millis());
     }
 
     private static SwarmException noPrevious(ServiceEntry service) {
@@ -225,7 +232,7 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
     }
 
-    private void commit(String id, Optional<RevisionCheck> check, Change change) throws IOException {
+    private void commit(String id, Optional<RevisionCheck> check, Rollback rollback, Change change) throws IOException {
         ClusterStore manager = member.requireManager();
         if (check.isPresent()) {
             var _ = Commits.tryExtend(manager);
@@ -238,7 +245,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             ServiceEntry changed = change.apply(before);
             // A manager of version 0.2.0 would keep the record of the previous definition, although it outdates it.
             ServiceEntry after = manager.read(ClusterState::isExtended)
-                    ? ServiceVersions.remember(before, changed, check.isPresent())
+                    ? ServiceVersions.remember(before, changed, rollback)
                     : changed;
             Outcome outcome = Commits.propose(manager, Command.UpdateService.ifUnchanged(before, after));
             if (outcome instanceof Outcome.Rejected rejected

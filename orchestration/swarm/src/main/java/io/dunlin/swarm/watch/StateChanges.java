@@ -8,9 +8,9 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.ReplicasCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.watch.TrackedTable.Change;
 import java.time.Clock;
 import java.util.HashMap;
@@ -112,7 +112,7 @@ final class StateChanges implements Consumer<ClusterState> {
     }
 
     private static String updateState(ServiceEntry service) {
-        return UpdateProgress.of(service)
+        return ProgressCodec.update(service)
                 .map(progress -> Differences.text(progress.state()))
                 .orElse("");
     }

@@ -3,6 +3,7 @@ package io.dunlin.swarm.scheduler.plan;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
+import io.dunlin.swarm.service.ServiceProgress.SlotSet;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +48,7 @@ record Scaling(ServicePlan plan) {
      */
     private void onePerReplica() {
         int replicas = plan.desired.replicas().count();
-        Set<String> keys = ProgressCodec.slots(plan.settings, ProgressCodec.SLOTS);
+        Set<String> keys = ProgressCodec.slots(plan.entry, SlotSet.SLOTS);
         keys.addAll(plan.finished);
         plan.slots.values().stream().filter(slot -> !slot.isEmpty()).forEach(slot -> keys.add(slot.key));
         if (!plan.round.state.isExtended()) { // The numbers are not stored, so a stopping task holds its slot.
@@ -70,7 +71,7 @@ record Scaling(ServicePlan plan) {
         plan.slots.keySet().retainAll(keys);
         boolean hasGaps = !kept.isEmpty() && kept.getLast().number != replicas;
         if (plan.round.state.isExtended()) {
-            ProgressCodec.putSlots(plan.settings, ProgressCodec.SLOTS, hasGaps ? keys : Set.of());
+            plan.recorded.put(SlotSet.SLOTS, hasGaps ? keys : Set.of());
         }
     }
 

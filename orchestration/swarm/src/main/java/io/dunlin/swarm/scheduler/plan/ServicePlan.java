@@ -10,11 +10,14 @@ import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
 import io.dunlin.swarm.scheduler.placement.Requirements;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.ServiceProgress;
+import io.dunlin.swarm.service.ServiceProgress.SlotSet;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,12 +44,11 @@ final class ServicePlan {
     final TaskInspector inspector;
 
     /** The slots, by {@linkplain Slot#key key}. {@link Scaling} removes those that the service no longer needs. */
-    final SortedMap<String, Slot> slots = new TreeMap<>(ProgressCodec.SLOT_ORDER);
+    final SortedMap<String, Slot> slots = new TreeMap<>(ServiceProgress.SLOT_ORDER);
 
-    /** A modifiable copy of the service's settings. */
-    final SortedMap<String, String> settings;
+    /** The sets of slots that this step stores. */
+    final Map<SlotSet, Set<String>> recorded = new EnumMap<>(SlotSet.class);
 
-    // These sets of slots are stored in the settings; see ProgressCodec.
     final Set<String> finished;
     final Set<String> succeeded;
     final Set<String> failed;
@@ -71,19 +73,17 @@ final class ServicePlan {
         this.entry = entry;
         this.service = entry.id();
         this.desired = desired;
-        this.settings = new TreeMap<>(entry.settings());
-        this.progress = UpdateProgress.read(settings);
-        boolean isRollingBack = progress.filter(
-                        each -> each.state().isRollback() && !each.state().isCompleted())
-                .isPresent();
+        this.progress = ProgressCodec.update(entry);
+        boolean isRollingBack =
+                progress.filter(each -> each.isRollback() && !each.isCompleted()).isPresent();
         this.policy = isRollingBack
                 ? desired.replicas().rollback()
                 : desired.replicas().update();
         this.inspector = new TaskInspector(round, desired, policy);
-        this.finished = ProgressCodec.slots(settings, ProgressCodec.FINISHED);
-        this.succeeded = ProgressCodec.slots(settings, ProgressCodec.SUCCEEDED);
-        this.failed = ProgressCodec.slots(settings, ProgressCodec.FAILED);
-        this.vacated = ProgressCodec.slots(settings, ProgressCodec.VACATED);
+        this.finished = ProgressCodec.slots(entry, SlotSet.FINISHED);
+        this.succeeded = ProgressCodec.slots(entry, SlotSet.SUCCEEDED);
+        this.failed = ProgressCodec.slots(entry, SlotSet.FAILED);
+        this.vacated = ProgressCodec.slots(entry, SlotSet.VACATED);
         for (TaskEntry task : round.state.history(service)) {
             history.computeIfAbsent(key(task), _ -> new ArrayList<>()).add(task);
         }
@@ -127,16 +127,15 @@ final class ServicePlan {
 
     void setProgress(UpdateProgress other) {
         progress = Optional.of(other);
-        other.writeTo(settings);
     }
 
     /** Returns whether an update or a rollback has begun and has not completed. It may be paused. */
     boolean isUpdating() {
-        return progress.filter(each -> !each.state().isCompleted()).isPresent();
+        return progress.filter(each -> !each.isCompleted()).isPresent();
     }
 
     boolean isPaused() {
-        return progress.filter(each -> each.state().isPaused()).isPresent();
+        return progress.filter(UpdateProgress::isPaused).isPresent();
     }
 
     /** Returns whether a task must have stopped before its replacement starts. */
@@ -350,12 +349,10 @@ final class ServicePlan {
             List.of(finished, succeeded, vacated)
                     .forEach(keys -> keys.removeIf(key -> !round.candidates.containsKey(key)));
         }
-        ProgressCodec.putSlots(settings, ProgressCodec.FINISHED, finished);
-        ProgressCodec.putSlots(settings, ProgressCodec.SUCCEEDED, succeeded);
-        ProgressCodec.putSlots(settings, ProgressCodec.FAILED, failed);
+        recorded.putAll(Map.of(SlotSet.FINISHED, finished, SlotSet.SUCCEEDED, succeeded, SlotSet.FAILED, failed));
         if (round.state.isExtended()) { // Without a task history, an empty slot has nothing to continue.
-            ProgressCodec.putSlots(settings, ProgressCodec.VACATED, vacated);
+            recorded.put(SlotSet.VACATED, vacated);
         }
-        return settings.equals(entry.settings()) ? entry : entry.settings(settings);
+        return ProgressCodec.with(entry, new ServiceProgress(progress, recorded));
     }
 }

@@ -6,6 +6,7 @@ import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.Candidate;
 import io.dunlin.swarm.scheduler.placement.Requirements;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.ServiceProgress.SlotSet;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.util.Collection;
@@ -32,7 +33,7 @@ public record TaskCounts(int desired, int completed) {
         Set<String> succeeded;
         try {
             desired = service.desired();
-            succeeded = ProgressCodec.slots(service.entry().settings(), ProgressCodec.SUCCEEDED);
+            succeeded = ProgressCodec.slots(service.entry(), SlotSet.SUCCEEDED);
         } catch (IllegalArgumentException _) {
             return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
         }

@@ -9,6 +9,7 @@ import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.placement.NodeSelector;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
+import io.dunlin.swarm.service.stored.Rollouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,7 +149,9 @@ public final class TaskPlanner {
         plan.recordFinished();
         new Scaling(plan).apply();
         new Handover(plan, plan.inspector).apply();
-        Optional<ServiceEntry> rolledBack = new UpdateMonitor(plan, plan.inspector).check();
+        Optional<ServiceEntry> rolledBack = new UpdateMonitor(plan, plan.inspector)
+                .check()
+                .map(rollback -> Rollouts.abandon(plan.updated(), rollback));
         if (rolledBack.isEmpty()) {
             remaining.add(plan);
         } else if (!round.isFull()) {

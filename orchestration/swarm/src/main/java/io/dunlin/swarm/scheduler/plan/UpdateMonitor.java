@@ -1,34 +1,30 @@
 package io.dunlin.swarm.scheduler.plan;
 
-import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
-import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import io.dunlin.swarm.UpdateStatus.State;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
-import io.dunlin.swarm.service.stored.UpdateProgress;
-import io.dunlin.swarm.service.stored.UpdateProgress.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Counts the failures of an update's new tasks, and pauses, rolls back or completes the update. */
 record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
     /** The interval at which a task that had already failed when its update was resumed is judged again. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
-    /** Updates the status of the update. Returns the changed service if it must be rolled back. */
-    Optional<ServiceEntry> check() {
+    /** Updates the status of the update. If it must be rolled back, returns the status of that rollback. */
+    Optional<UpdateProgress> check() {
         if (plan.desired.isJob()) {
             return Optional.empty();
         }
         long now = plan.round.nowMillis;
         if (plan.progress().isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
             // A manager of release 0.2.0 has changed the specification, or an outdated task's node has returned.
-            plan.setProgress(UpdateProgress.started(ProgressCodec.isRolledBack(plan.entry), now));
+            plan.setProgress(UpdateProgress.begin(ProgressCodec.isRolledBack(plan.entry), now));
         }
         if (!plan.isUpdating()) {
             return Optional.empty();
@@ -38,7 +34,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
             return Optional.empty();
         }
         UpdateProgress progress = plan.progress().orElseThrow();
-        boolean isRollback = progress.state().isRollback();
+        boolean isRollback = progress.isRollback();
         String subject = isRollback ? "rollback" : "update";
         String failures = plan.failed.size() + " of " + Math.max(plan.failed.size(), plan.slots.size())
                 + " tasks failed after their " + subject;
@@ -46,8 +42,8 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
             if (plan.policy.failureAction() == FailureAction.ROLLBACK
                     && !isRollback
                     && Rollouts.previousRun(plan.entry).isPresent()) {
-                var rollback = new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0);
-                return Optional.of(rolledBack(rollback));
+                return Optional.of(
+                        new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0));
             }
             plan.setProgress(new UpdateProgress(
                     isRollback ? State.ROLLBACK_PAUSED : State.PAUSED,
@@ -62,19 +58,6 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                     now));
         }
         return Optional.empty();
-    }
-
-    private ServiceEntry rolledBack(UpdateProgress rollback) {
-        ServiceEntry failed = plan.updated();
-        ServiceEntry restored = ServiceVersions.rollsBackWhole(failed.settings())
-                ? Rollouts.revert(failed, rollback).orElseThrow()
-                : Rollouts.rollBack(failed, rollback).orElseThrow();
-        // As in Docker, the failed specification is forgotten, so that "service rollback" cannot return to it.
-        var settings = new TreeMap<>(restored.settings());
-        settings.remove(ServiceKeys.PREVIOUS_RUN);
-        settings.remove(ServiceKeys.PREVIOUS_CREDENTIALS);
-        ServiceVersions.forget(settings);
-        return restored.settings(settings);
     }
 
     /** A global service has no slots on nodes that are down, so it needs one verdict from a node that is up. */

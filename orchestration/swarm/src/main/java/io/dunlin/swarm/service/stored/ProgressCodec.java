@@ -2,52 +2,42 @@ package io.dunlin.swarm.service.stored;
 
 import static io.dunlin.cluster.state.ServiceKeys.Trait.BOOKKEEPING;
 import static io.dunlin.cluster.state.ServiceKeys.declare;
+import static io.dunlin.swarm.service.ServiceProgress.SLOT_ORDER;
 
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.ServiceProgress;
+import io.dunlin.swarm.service.ServiceProgress.SlotSet;
+import io.dunlin.swarm.service.UpdateProgress;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Stores what the scheduler must remember about a service's current task specification, such as the status of its
- * update. The values are service settings, so they survive a leader change.
+ * Converts the {@linkplain ServiceProgress scheduler's progress} to and from its stored form.
  *
  * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore carry
  * a stamp of the specification that they describe, and are ignored if it does not match.
  */
 public final class ProgressCodec {
-    /** The slots that get no further task: theirs has completed, or may run only once. */
-    public static final String FINISHED = "finished";
-
-    /** The slots whose task has exited with code 0. */
-    public static final String SUCCEEDED = "succeeded";
-
-    /** The slots whose new task has failed during the current update. */
-    public static final String FAILED = "failed";
-
-    /** The slots of a replicated service, if scaling down has left gaps in their numbers. */
-    public static final String SLOTS = "slots";
-
-    /** The slots that an update or a scale-down has emptied. Their next task does not continue their last one. */
-    public static final String VACATED = "vacated";
-
-    /** Orders slot numbers numerically. The node IDs of a global service's slots all have the same length. */
-    public static final Comparator<String> SLOT_ORDER =
-            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
-
     private static final String PREFIX = declare("renewal.progress.", BOOKKEEPING);
     private static final String STAMP = PREFIX + "of";
+    private static final String STATE = PREFIX + "state";
+    private static final String MESSAGE = PREFIX + "message";
+    private static final String STARTED = PREFIX + "startedMillis";
+    private static final String COMPLETED = PREFIX + "completedMillis";
 
     /** The keys that describe the slots rather than the specification, and therefore outlive it. */
-    private static final Set<String> KEPT = Set.of(STAMP, PREFIX + SLOTS, PREFIX + VACATED);
+    private static final Set<String> KEPT = Set.of(STAMP, key(SlotSet.SLOTS), key(SlotSet.VACATED));
 
     private static final String CHANGED = declare("run.changedMillis", BOOKKEEPING);
 
@@ -58,67 +48,29 @@ public final class ProgressCodec {
 
     private ProgressCodec() {}
 
-    /** Forgets the progress of the previous specification, after it has been replaced. */
-    static void reset(Map<String, String> settings, long nowMillis, boolean isRollback) {
-        settings.keySet().removeIf(key -> key.startsWith(PREFIX) && !KEPT.contains(key));
-        settings.put(CHANGED, Long.toString(nowMillis));
-        settings.compute(ROLLED_BACK, (_, _) -> isRollback ? "" : null);
-        if (settings.containsKey(STAMP)) {
-            settings.put(STAMP, stamp(settings));
-        }
+    /** Returns the status of the update; empty if the latest change replaced no tasks, or the status is unreadable. */
+    public static Optional<UpdateProgress> update(ServiceEntry service) {
+        return update(service.settings());
     }
 
-    /** Forgets all slots, after a change between slot numbers and node IDs. */
-    static void forgetSlots(Map<String, String> settings) {
-        List.of(FINISHED, SUCCEEDED, FAILED, SLOTS, VACATED).forEach(name -> put(settings, name, ""));
+    private static Optional<UpdateProgress> update(Map<String, String> settings) {
+        String name = get(settings, STATE);
+        return Stream.of(UpdateStatus.State.values())
+                .filter(state -> state.name().equals(name))
+                .findFirst()
+                .map(state -> new UpdateProgress(
+                        state, get(settings, MESSAGE), time(settings, STARTED), time(settings, COMPLETED)));
     }
 
-    /** Returns a service without its progress, which leaves what users have set. */
-    public static ServiceEntry omit(ServiceEntry service) {
-        var others = new TreeMap<>(service.settings());
-        others.keySet().removeIf(key -> key.startsWith(PREFIX));
-        return service.settings(others);
+    private static long time(Map<String, String> settings, String key) {
+        String text = get(settings, key);
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
 
-    /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */
-    public static long changedMillis(ServiceEntry service) {
-        return ReplicasCodec.number(service.settings(), CHANGED);
-    }
-
-    public static boolean isRolledBack(ServiceEntry service) {
-        return service.settings().containsKey(ROLLED_BACK);
-    }
-
-    private static String stamp(Map<String, String> settings) {
-        return settings.getOrDefault(CHANGED, "0") + "/"
-                + settings.getOrDefault(ServiceKeys.RUN, "").hashCode();
-    }
-
-    private static boolean isValid(Map<String, String> settings) {
-        return settings.containsKey(STAMP) && stamp(settings).equals(settings.get(STAMP));
-    }
-
-    /** Returns a value, or an empty string if it is not set. */
-    static String get(Map<String, String> settings, String name) {
-        return isValid(settings) ? settings.getOrDefault(PREFIX + name, "") : "";
-    }
-
-    /** Sets a value, or removes it if it is empty. */
-    static void put(Map<String, String> settings, String name, String value) {
-        if (value.equals(get(settings, name))) {
-            return;
-        }
-        if (!isValid(settings)) {
-            settings.keySet().removeIf(key -> key.startsWith(PREFIX));
-            settings.put(STAMP, stamp(settings));
-        }
-        settings.compute(PREFIX + name, (_, _) -> value.isEmpty() ? null : value);
-    }
-
-    /** Returns a modifiable set of slots, each of which is a slot number or a node ID. */
-    public static SortedSet<String> slots(Map<String, String> settings, String name) {
+    /** Returns a modifiable copy of a set of slots. */
+    public static SortedSet<String> slots(ServiceEntry service, SlotSet set) {
         var slots = new TreeSet<>(SLOT_ORDER);
-        for (String word : get(settings, name).split(" ", -1)) {
+        for (String word : get(service.settings(), key(set)).split(" ", -1)) {
             int range = word.indexOf(RANGE);
             if (range > 0) {
                 int last =
@@ -133,14 +85,38 @@ public final class ProgressCodec {
         return slots;
     }
 
-    /** Stores a set of slots. Consecutive numbers are written as a range, such as {@code 1..500}. */
-    public static void putSlots(Map<String, String> settings, String name, Collection<String> slots) {
-        Set<String> sorted = new TreeSet<>(SLOT_ORDER);
-        sorted.addAll(slots);
+    /** Returns when the specification was last replaced, in milliseconds since the epoch; 0 if it never was. */
+    public static long changedMillis(ServiceEntry service) {
+        return ReplicasCodec.number(service.settings(), CHANGED);
+    }
+
+    public static boolean isRolledBack(ServiceEntry service) {
+        return service.settings().containsKey(ROLLED_BACK);
+    }
+
+    /** Returns a service without its progress, which leaves what users have set. */
+    public static ServiceEntry omit(ServiceEntry service) {
+        var others = new TreeMap<>(service.settings());
+        others.keySet().removeIf(key -> key.startsWith(PREFIX));
+        return service.settings(others);
+    }
+
+    /** Returns a service with the progress of a scheduling step. */
+    public static ServiceEntry with(ServiceEntry service, ServiceProgress progress) {
+        var settings = new TreeMap<>(service.settings());
+        if (!progress.update().equals(update(service))) {
+            progress.update().ifPresent(update -> write(settings, update));
+        }
+        progress.slots().forEach((set, slots) -> put(settings, key(set), text(slots)));
+        return settings.equals(service.settings()) ? service : service.settings(settings);
+    }
+
+    /** Writes consecutive numbers as a range, such as {@code 1..500}. */
+    private static String text(Set<String> slots) {
         var words = new ArrayList<String>();
         String first = "";
         String next = "";
-        for (String slot : sorted) {
+        for (String slot : slots.stream().sorted(SLOT_ORDER).toList()) {
             if (slot.equals(next)) {
                 words.set(words.size() - 1, first + RANGE + slot);
             } else {
@@ -150,6 +126,79 @@ public final class ProgressCodec {
             boolean isNumber = slot.length() < 10 && slot.chars().allMatch(Character::isDigit);
             next = isNumber ? Integer.toString(Integer.parseInt(slot) + 1) : "";
         }
-        put(settings, name, String.join(" ", words));
+        return String.join(" ", words);
+    }
+
+    /** Forgets the progress of the previous specification, after an update or a rollback has replaced it. */
+    static void reset(Map<String, String> settings, UpdateProgress update) {
+        settings.keySet().removeIf(key -> key.startsWith(PREFIX) && !KEPT.contains(key));
+        settings.put(CHANGED, Long.toString(update.startedMillis()));
+        ReplicasCodec.flag(settings, ROLLED_BACK, update.isRollback());
+        settings.replace(STAMP, stamp(settings));
+    }
+
+    /** Begins an update with no failures. A job has no rolling updates: it starts over. */
+    static void begin(Map<String, String> settings, UpdateProgress update) {
+        if (!settings.containsKey(ServiceKeys.JOB)) {
+            restart(settings, update);
+        }
+    }
+
+    /** Resumes a paused update with a new failure count, or removes the status of a completed one. */
+    static void resume(Map<String, String> settings, long nowMillis) {
+        update(settings).ifPresent(update -> {
+            if (update.isCompleted()) {
+                List.of(STATE, MESSAGE, STARTED, COMPLETED, key(SlotSet.FAILED)).forEach(key -> put(settings, key, ""));
+            } else if (update.isPaused()) {
+                restart(settings, UpdateProgress.begin(update.isRollback(), nowMillis));
+            }
+        });
+    }
+
+    private static void restart(Map<String, String> settings, UpdateProgress update) {
+        put(settings, key(SlotSet.FAILED), "");
+        write(settings, update);
+    }
+
+    /** Forgets all slots, after a change between slot numbers and node IDs. */
+    static void forgetSlots(Map<String, String> settings) {
+        Stream.of(SlotSet.values()).forEach(set -> put(settings, key(set), ""));
+    }
+
+    private static void write(Map<String, String> settings, UpdateProgress update) {
+        put(settings, STATE, update.state().name());
+        put(settings, MESSAGE, update.message());
+        put(settings, STARTED, Long.toString(update.startedMillis()));
+        put(settings, COMPLETED, update.completedMillis() == 0 ? "" : Long.toString(update.completedMillis()));
+    }
+
+    private static String key(SlotSet set) {
+        return PREFIX + set.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String stamp(Map<String, String> settings) {
+        return settings.getOrDefault(CHANGED, "0") + "/"
+                + settings.getOrDefault(ServiceKeys.RUN, "").hashCode();
+    }
+
+    private static boolean isValid(Map<String, String> settings) {
+        return settings.containsKey(STAMP) && stamp(settings).equals(settings.get(STAMP));
+    }
+
+    /** Returns a value, or an empty string if it is not set. */
+    private static String get(Map<String, String> settings, String key) {
+        return isValid(settings) ? settings.getOrDefault(key, "") : "";
+    }
+
+    /** Sets a value, or removes it if it is empty. */
+    private static void put(Map<String, String> settings, String key, String value) {
+        if (value.equals(get(settings, key))) {
+            return;
+        }
+        if (!isValid(settings)) {
+            settings.keySet().removeIf(each -> each.startsWith(PREFIX));
+            settings.put(STAMP, stamp(settings));
+        }
+        settings.compute(key, (_, _) -> value.isEmpty() ? null : value);
     }
 }

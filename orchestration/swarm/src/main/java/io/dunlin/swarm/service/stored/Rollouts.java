@@ -6,9 +6,9 @@ import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_RUN;
 import static io.dunlin.cluster.state.ServiceKeys.RUN;
 
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,9 +33,9 @@ public final class Rollouts {
         ReplicasCodec.write(settings, desired);
         String previous = settings.putIfAbsent(RUN, desired.run());
         if (desired.run().equals(previous)) {
-            UpdateProgress.resume(settings, nowMillis);
+            ProgressCodec.resume(settings, nowMillis);
         } else if (previous != null) {
-            replaceRun(settings, desired.run(), UpdateProgress.started(false, nowMillis));
+            replaceRun(settings, desired.run(), UpdateProgress.begin(false, nowMillis));
         }
         return service.settings(settings);
     }
@@ -75,12 +75,25 @@ public final class Rollouts {
             if (!service.run().equals(previous.run())) {
                 return rollBack(previous.settings(settings), progress);
             }
-            if (!previous.isJob()) {
-                ProgressCodec.put(settings, ProgressCodec.FAILED, "");
-                progress.writeTo(settings);
-            }
+            ProgressCodec.begin(settings, progress);
             return Optional.of(previous.settings(settings));
         });
+    }
+
+    /**
+     * Undoes an update that has failed. As in Docker, the failed version is forgotten, so that "service rollback" cannot
+     * return to it.
+     */
+    public static ServiceEntry abandon(ServiceEntry failed, UpdateProgress progress) {
+        ServiceEntry restored = switch (ServiceVersions.automaticRollback(failed)) {
+            case TASKS -> rollBack(failed, progress).orElseThrow();
+            case DEFINITION -> revert(failed, progress).orElseThrow();
+        };
+        var settings = new TreeMap<>(restored.settings());
+        settings.remove(PREVIOUS_RUN);
+        settings.remove(PREVIOUS_CREDENTIALS);
+        ServiceVersions.forget(settings);
+        return restored.settings(settings);
     }
 
     private static void replaceRun(Map<String, String> settings, String run, UpdateProgress progress) {
@@ -88,9 +101,7 @@ public final class Rollouts {
         settings.put(RUN, run);
         String credentials = settings.get(CREDENTIALS);
         settings.compute(PREVIOUS_CREDENTIALS, (_, _) -> credentials);
-        ProgressCodec.reset(settings, progress.startedMillis(), progress.state().isRollback());
-        if (!settings.containsKey(ServiceKeys.JOB)) {
-            progress.writeTo(settings);
-        }
+        ProgressCodec.reset(settings, progress);
+        ProgressCodec.begin(settings, progress);
     }
 }

@@ -17,8 +17,9 @@ import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner.Step;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedServices;
-import io.dunlin.swarm.service.stored.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -366,14 +367,14 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private void logProgress(ServiceEntry before, ServiceEntry after) {
-        Optional<UpdateProgress> progress = UpdateProgress.of(after);
+        Optional<UpdateProgress> progress = ProgressCodec.update(after);
         if (!before.run().equals(after.run())) {
             LOG.warn(
                     log,
                     "service " + after.name()
                             + " is being rolled back to its previous specification because its new tasks are failing");
-        } else if (!progress.equals(UpdateProgress.of(before))) {
-            progress.filter(each -> each.state().isPaused())
+        } else if (!progress.equals(ProgressCodec.update(before))) {
+            progress.filter(UpdateProgress::isPaused)
                     .ifPresent(each -> LOG.warn(log, "service " + after.name() + ": " + each.message()));
         }
     }

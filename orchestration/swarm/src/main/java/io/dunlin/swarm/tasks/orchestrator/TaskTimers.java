@@ -6,7 +6,7 @@ import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.Observed;
-import io.dunlin.swarm.service.stored.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -135,7 +135,7 @@ final class TaskTimers {
         boolean isFirst = generation++ == 0;
         var latest = new HashMap<String, Long>();
         for (ServiceEntry service : state.services()) {
-            UpdateProgress.of(service).ifPresent(update -> latest.put(service.id(), update.startedMillis()));
+            ProgressCodec.update(service).ifPresent(update -> latest.put(service.id(), update.startedMillis()));
         }
         for (TaskEntry task : state.tasks()) {
             Timer timer = timers.get(task.id());

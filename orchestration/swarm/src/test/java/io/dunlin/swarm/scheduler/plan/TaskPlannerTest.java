@@ -18,11 +18,12 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.service.Constraint;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.ReplicasCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -111,7 +112,7 @@ class TaskPlannerTest {
             swarm.work(task -> !task.run().equals("bad"));
         }
         ServiceEntry paused = swarm.state.service("web").orElseThrow();
-        assertThat(UpdateProgress.of(paused).orElseThrow().state()).isEqualTo(UpdateProgress.State.PAUSED);
+        assertThat(ProgressCodec.update(paused).orElseThrow().state()).isEqualTo(UpdateStatus.State.PAUSED);
 
         var settings = new TreeMap<>(paused.settings());
         settings.put(ServiceKeys.RUN, "v3");

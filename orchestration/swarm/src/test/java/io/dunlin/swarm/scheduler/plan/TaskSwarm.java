@@ -18,10 +18,10 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ReplicasCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class TaskSwarm {
     }
 
     Optional<ServiceEntry> rolledBack(String service) {
-        return Rollouts.rollBack(state.service(service).orElseThrow(), UpdateProgress.started(true, nowMillis));
+        return Rollouts.rollBack(state.service(service).orElseThrow(), UpdateProgress.begin(true, nowMillis));
     }
 
     /** Creates a service whose ID equals its name. */

@@ -12,9 +12,10 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import io.dunlin.swarm.UpdateStatus.State;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
-import io.dunlin.swarm.service.stored.UpdateProgress;
-import io.dunlin.swarm.service.stored.UpdateProgress.State;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -49,7 +50,7 @@ class RollingUpdateTest {
         assertThat(swarm.service().settings().keySet()).noneMatch(key -> key.startsWith(ServiceKeys.EXTENDED_PREFIX));
 
         swarm.updateService(TaskSpec.program("v2"), Replicas.of(3));
-        assertThat(UpdateProgress.of(swarm.service())).isEmpty();
+        assertThat(ProgressCodec.update(swarm.service())).isEmpty();
         swarm.updateService(TaskSpec.program("v3"), Replicas.of(3));
         assertThat(agents.progress().state()).isEqualTo(State.UPDATING);
     }
@@ -118,7 +119,7 @@ class RollingUpdateTest {
         agents.fails = (_, _) -> true;
         agents.run(60);
         assertThat(agents.progress().state()).isEqualTo(State.ROLLBACK_PAUSED);
-        assertThat(Rollouts.rollBack(agents.swarm.service(), UpdateProgress.started(true, 0)))
+        assertThat(Rollouts.rollBack(agents.swarm.service(), UpdateProgress.begin(true, 0)))
                 .as("a manual rollback to the failed version")
                 .isEmpty();
     }

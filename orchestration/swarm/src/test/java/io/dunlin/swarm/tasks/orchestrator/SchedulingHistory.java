@@ -9,9 +9,9 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +127,7 @@ final class SchedulingHistory {
         }
         invariants.beforeChange();
         if (action == 2) {
-            var started = UpdateProgress.started(true, time.host.clock().millis());
+            var started = UpdateProgress.begin(true, time.host.clock().millis());
             Rollouts.rollBack(swarm.service(WEB), started).ifPresent(after -> {
                 swarm.log("roll back");
                 swarm.commit(new Command.UpdateService(WEB, List.of(), after.settings()));

@@ -6,9 +6,10 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -135,7 +136,7 @@ final class SchedulingInvariants {
         }
         changes = latest;
         swarm.read(ClusterState::tasks).forEach(task -> assignedAt.putIfAbsent(task.id(), now()));
-        UpdateProgress.of(swarm.service(WEB))
+        ProgressCodec.update(swarm.service(WEB))
                 .filter(update -> statuses.add(update.state() + " " + update.startedMillis()))
                 .ifPresent(update -> count(update.state().name()));
         List<TaskEntry> wanted =
@@ -239,10 +240,10 @@ final class SchedulingInvariants {
         if (swarm.tasks(WEB).size() != replicas || !swarm.tasks(WEB).stream().allMatch(TaskEntry::isRunning)) {
             return "the managers list " + swarm.tasks(WEB);
         }
-        if (UpdateProgress.of(swarm.service(WEB))
-                .filter(update -> update.state().isCompleted())
+        if (ProgressCodec.update(swarm.service(WEB))
+                .filter(UpdateProgress::isCompleted)
                 .isEmpty()) {
-            return "the update is " + UpdateProgress.of(swarm.service(WEB));
+            return "the update is " + ProgressCodec.update(swarm.service(WEB));
         }
         var job = new ParsedService(swarm.service(BATCH));
         DesiredTasks batch = job.desired();

@@ -12,9 +12,10 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.Comparator;
@@ -151,7 +152,7 @@ final class ScriptedAgents {
     }
 
     UpdateProgress progress() {
-        return UpdateProgress.of(swarm.service()).orElseThrow();
+        return ProgressCodec.update(swarm.service()).orElseThrow();
     }
 
     TaskCounts counts() {

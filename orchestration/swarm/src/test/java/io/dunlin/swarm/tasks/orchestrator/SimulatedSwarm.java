@@ -15,10 +15,10 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.swarm.service.stored.UpdateProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -217,7 +217,7 @@ final class SimulatedSwarm {
                     task.phase() + (task.isWanted() ? "" : ", to be stopped"));
         }
         for (ServiceEntry service : read(ClusterState::services)) {
-            UpdateProgress.of(service).ifPresent(update -> traceChange("  " + service.name(), update.message()));
+            ProgressCodec.update(service).ifPresent(update -> traceChange("  " + service.name(), update.message()));
         }
     }
 
