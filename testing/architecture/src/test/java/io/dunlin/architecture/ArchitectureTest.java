@@ -125,10 +125,6 @@ class ArchitectureTest {
             "ServedPort",
             "WorkloadEndpoints");
 
-    /** The classes of {@code io.dunlin.swarm} that assemble its subpackages. */
-    private static final Set<String> ASSEMBLY_IN_SWARM =
-            Set.of("io.dunlin.swarm.MemorySwarm", "io.dunlin.swarm.SwarmConfig", "io.dunlin.swarm.SwarmNode");
-
     private static final DescribedPredicate<JavaClass> JDK_AND_ANNOTATIONS =
             resideInAnyPackage("java..", "javax..", "jdk..", "org.jspecify..").as("the JDK and JSpecify");
 
@@ -427,18 +423,21 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Assigns one slice to each package, and a second one to the assembling classes of node and swarm. */
+    /** Assigns one slice to each package, and a second one to the assembling classes of node. */
     private static final class PackagesAndAssemblies implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return isAssembly(type) || ASSEMBLY_IN_SWARM.contains(type.getName().split("\\$", -1)[0])
+            if (type.getPackageName().equals("io.dunlin.swarm")) {
+                return SliceIdentifier.ignore(); // SwarmArchitectureTest checks the cycles through this package.
+            }
+            return isAssembly(type)
                     ? SliceIdentifier.of("assembly of " + type.getPackageName())
                     : SliceIdentifier.of(type.getPackageName());
         }
 
         @Override
         public String getDescription() {
-            return "packages, and the assemblies of io.dunlin.node and io.dunlin.swarm";
+            return "packages, and the assembly of io.dunlin.node";
         }
     }
 
