@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The keys of a service's {@linkplain ServiceEntry#settings() settings} that the state machine interprets, and the rules
- * by which it treats all keys. The rules depend only on the spelling of a key, so that they also classify the keys that
- * a later version writes. Changing a rule makes managers of different versions diverge.
+ * The keys of a service's {@linkplain ServiceEntry#settings() settings} that the state machine interprets, and the
+ * rules by which it treats all keys. The rules depend only on the spelling of a key, so that they also classify the
+ * keys that a later version writes. Changing a rule makes managers of different versions diverge.
  */
 public final class ServiceKeys {
     /** The task specification. A service without this setting has no tasks. */
@@ -46,7 +46,7 @@ public final class ServiceKeys {
         /** Every node in the service's networks receives the setting. Task settings may contain credentials. */
         SENT_TO_NODES(key ->
                 key.equals(JOB) || key.equals(CREDENTIALS) || !hasPrefix(key, RUN, "tasks.", "renewal.", "before.")),
-        /** The setting is no part of the definition: it does not count as a change, and a rollback does not restore it. */
+        /** The setting is no part of the definition: it counts as no change, and a rollback does not restore it. */
         BOOKKEEPING(key ->
                 hasPrefix(key, "before.", "renewal.progress.", "renewal.wentBack", "run.changedMillis", CREDENTIALS)),
         /** A service with the setting needs {@link ClusterState#EXTENDED_LEVEL}. */
@@ -67,8 +67,8 @@ public final class ServiceKeys {
     private ServiceKeys() {}
 
     /**
-     * Returns a key, or the common prefix of several, after checking that it has exactly the intended traits. The codecs
-     * declare their constants in this way, so a badly named key fails every test that stores a service.
+     * Returns a key, or the common prefix of several, after checking that it has exactly the intended traits. The
+     * codecs declare their constants in this way, so a badly named key fails every test that stores a service.
      */
     public static String declare(String key, Trait... intended) {
         List<Trait> actual = Stream.of(Trait.values())

@@ -100,7 +100,7 @@ public final class ServiceVersions {
         settings.keySet().removeIf(ServiceVersions::isPrevious);
     }
 
-    /** Returns the kind of rollback that the latest update asked for, provided that it changed the task specification. */
+    /** Returns the kind of rollback that the latest update asked for, if it changed the task specification. */
     public static Rollback automaticRollback(ServiceEntry service) {
         boolean isWhole = service.settings().containsKey(IS_AUTOMATIC) && hasChangedRun(service.settings());
         return isWhole ? Rollback.DEFINITION : Rollback.TASKS;

@@ -258,8 +258,9 @@ record ServiceChanges(ClusterMember member, Host host) {
             // Wait for this manager's replica, so that the caller reads its own change. The scheduler may already have
             // changed the service again.
             var _ = manager.find(state -> state.service(id)
-                    .filter(now ->
-                            !now.hasSettingsOf(before) || !now.ports().equals(before.ports()) || isApplied(after, now)));
+                    .filter(now -> !now.hasSettingsOf(before)
+                            || !now.ports().equals(before.ports())
+                            || isApplied(after, now)));
             if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
                 return;
             }

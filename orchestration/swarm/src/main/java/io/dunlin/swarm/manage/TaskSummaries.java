@@ -69,7 +69,8 @@ final class TaskSummaries {
         }
         parsed.trim(state.services());
         // Services affect each other's placement only if they compete for resources.
-        if (services.size() < state.services().size() && services.stream().noneMatch(ReplicasCodec::reservesResources)) {
+        if (services.size() < state.services().size()
+                && services.stream().noneMatch(ReplicasCodec::reservesResources)) {
             return compute(state, services, failedPeers);
         }
         Map<String, Summary> all = compute(state, state.services(), failedPeers);

@@ -6,6 +6,7 @@ import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
+import io.dunlin.cluster.state.ServiceVersions.Rollback;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
@@ -91,7 +92,9 @@ class RecordedStateMachineTest {
                                 each.node(), List.of(new TaskReport(each.id(), TaskPhase.ENDED, ""))))
                         .orElse(Command.UpdateService.ifUnchanged(after, before));
             case 8, 9, 10 ->
-                Command.UpdateService.ifUnchanged(before, ServiceVersions.remember(before, after, choose.oneIn(2)));
+                Command.UpdateService.ifUnchanged(
+                        before,
+                        ServiceVersions.remember(before, after, choose.oneIn(2) ? Rollback.DEFINITION : Rollback.TASKS));
             case 11, 12 -> Command.UpdateService.ifUnchanged(before, after);
             default -> new Command.UpdateService(id, ports, after.settings());
         };

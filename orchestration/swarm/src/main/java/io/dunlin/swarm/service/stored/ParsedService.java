@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * A service's entry with its parsed settings. Each part is parsed when it is first needed, so a worker never parses what
- * only managers use. Thread-safe.
+ * A service's entry with its parsed settings. Each part is parsed when it is first needed, so a worker never parses
+ * what only managers use. Thread-safe.
  *
- * <p>A part can be unreadable, because an earlier release committed values that it could not read back, or a later release
- * wrote values that this one does not support. Each part fails separately.
+ * <p>A part can be unreadable, because an earlier release committed values that it could not read back, or a later
+ * release wrote values that this one does not support. Each part fails separately.
  */
 public final class ParsedService {
     /** The placeholder for an unreadable task specification. */
@@ -69,8 +69,8 @@ public final class ParsedService {
     }
 
     /**
-     * Returns the definition, without its network. Each unreadable part is replaced with a placeholder, so that the service
-     * can still be listed and removed.
+     * Returns the definition, without its network. Each unreadable part is replaced with a placeholder, so that the
+     * service can still be listed and removed.
      */
     public ServiceDefinition definition() {
         return reading.get().definition();

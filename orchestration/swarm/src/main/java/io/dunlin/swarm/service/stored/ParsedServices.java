@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Keeps services and task specifications parsed for as long as they are unchanged. The scheduler, the listings and every
- * node visit all their services again and again, and parsing would dominate the cost. Thread-safe.
+ * Keeps services and task specifications parsed for as long as they are unchanged. The scheduler, the listings and
+ * every node visit all their services again and again, and parsing would dominate the cost. Thread-safe.
  */
 public final class ParsedServices {
     private final Map<String, ParsedService> byId = new ConcurrentHashMap<>();

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /**
  * Converts the {@linkplain ServiceProgress scheduler's progress} to and from its stored form.
  *
- * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore carry
- * a stamp of the specification that they describe, and are ignored if it does not match.
+ * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore
+ * carry a stamp of the specification that they describe, and are ignored if it does not match.
  */
 public final class ProgressCodec {
     private static final String PREFIX = declare("renewal.progress.", BOOKKEEPING);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts a service's {@linkplain Replicas scheduling settings} to and from their stored form. A new setting needs a key,
- * a line in {@link #read} and a line in {@link #write}. A key that needs format level 7 must be absent by default.
+ * Converts a service's {@linkplain Replicas scheduling settings} to and from their stored form. A new setting needs a
+ * key, a line in {@link #read} and a line in {@link #write}. A key that needs format level 7 must be absent by default.
  */
 public final class ReplicasCodec {
     private static final String REPLICAS = declare("tasks.replicas");

@@ -81,8 +81,8 @@ public final class Rollouts {
     }
 
     /**
-     * Undoes an update that has failed. As in Docker, the failed version is forgotten, so that "service rollback" cannot
-     * return to it.
+     * Undoes an update that has failed. As in Docker, the failed version is forgotten, so that "service rollback"
+     * cannot return to it.
      */
     public static ServiceEntry abandon(ServiceEntry failed, UpdateProgress progress) {
         ServiceEntry restored = switch (ServiceVersions.automaticRollback(failed)) {

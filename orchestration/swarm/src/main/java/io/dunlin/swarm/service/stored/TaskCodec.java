@@ -46,8 +46,8 @@ public final class TaskCodec {
      * Returns the desired state for an existing entry. An unchanged specification keeps its stored text, because any
      * difference would start a rolling update.
      *
-     * @param hasCredentials whether the service has registry credentials, so that its tasks must not be placed on nodes of
-     *     version 0.2.0
+     * @param hasCredentials whether the service has registry credentials, so that its tasks must not be placed on nodes
+     *     of version 0.2.0
      */
     public static DesiredTasks update(ServiceEntry service, TaskSpec spec, Replicas replicas, boolean hasCredentials) {
         boolean isUnchanged = service.hasTasks() && read(service.run()).equals(spec);

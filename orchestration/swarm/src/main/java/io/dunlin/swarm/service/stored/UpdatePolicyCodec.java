@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts the update and rollback policies to and from their stored form. The keys that need format level 7 are written
- * only for values other than the default.
+ * Converts the update and rollback policies to and from their stored form. The keys that need format level 7 are
+ * written only for values other than the default.
  */
 final class UpdatePolicyCodec {
     private static final Keys UPDATE = new Keys(
