@@ -190,9 +190,10 @@ class SharedHostPortsTest {
         return ServiceDefinition.of(ServiceSpec.named(name)).network("back").tasks(EndpointTasks.spec("v1"));
     }
 
-    private static int countTasks(Swarm api) {
+    /** Counts the tasks that have a node. The listing also has a placeholder for each pending task. */
+    private static long countTasks(Swarm api) {
         try {
-            return api.allTasks().size();
+            return api.allTasks().stream().filter(task -> !task.isPending()).count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
