@@ -9,7 +9,7 @@
   </parent>
   <artifactId>cluster</artifactId>
   <name>Dunlin: cluster</name>
-  <description>The swarm's control plane: Raft, cluster state, certificates and the scheduler</description>
+  <description>The swarm's control plane: Raft, cluster state and certificates</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -127,9 +127,7 @@ final class ServiceProblems {
             List<TaskEntry> tasks,
             Optional<String> unplaced,
             long nowMillis) {
-        if (ProgressCodec.update(service)
-                .filter(UpdateProgress::isPaused)
-                .isPresent()) {
+        if (ProgressCodec.update(service).filter(UpdateProgress::isPaused).isPresent()) {
             return Optional.of("a new task has failed");
         }
         List<TaskEntry> updated =

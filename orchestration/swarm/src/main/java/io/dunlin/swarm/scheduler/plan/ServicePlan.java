@@ -49,6 +49,7 @@ final class ServicePlan {
     /** The sets of slots that this step stores. */
     final Map<SlotSet, Set<String>> recorded = new EnumMap<>(SlotSet.class);
 
+    // SlotSet describes these sets.
     final Set<String> finished;
     final Set<String> succeeded;
     final Set<String> failed;
