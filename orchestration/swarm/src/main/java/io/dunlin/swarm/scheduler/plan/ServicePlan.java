@@ -46,6 +46,9 @@ final class ServicePlan {
     /** The slots, by {@linkplain Slot#key key}. {@link Scaling} removes those that the service no longer needs. */
     final SortedMap<String, Slot> slots = new TreeMap<>(ServiceProgress.SLOT_ORDER);
 
+    /** The status of the latest update, which {@link UpdateMonitor} advances. */
+    Optional<UpdateProgress> progress;
+
     /** The sets of slots that this step stores. */
     final Map<SlotSet, Set<String>> recorded = new EnumMap<>(SlotSet.class);
 
@@ -67,7 +70,6 @@ final class ServicePlan {
     private final Map<String, List<TaskEntry>> history = new HashMap<>();
     private final Map<String, Requirements> requirements = new HashMap<>();
     private final Map<String, NodeSelector> selectors = new HashMap<>();
-    private Optional<UpdateProgress> progress;
 
     ServicePlan(Round round, ServiceEntry entry, DesiredTasks desired, Collection<TaskEntry> tasks) {
         this.round = round;
@@ -121,14 +123,6 @@ final class ServicePlan {
     }
 
     // ------------------------------------------------------------------ the update
-
-    Optional<UpdateProgress> progress() {
-        return progress;
-    }
-
-    void setProgress(UpdateProgress other) {
-        progress = Optional.of(other);
-    }
 
     /** Returns whether an update or a rollback has begun and has not completed. It may be paused. */
     boolean isUpdating() {

@@ -22,9 +22,9 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
             return Optional.empty();
         }
         long now = plan.round.nowMillis;
-        if (plan.progress().isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
+        if (plan.progress.isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
             // A manager of release 0.2.0 has changed the specification, or an outdated task's node has returned.
-            plan.setProgress(UpdateProgress.begin(ProgressCodec.isRolledBack(plan.entry), now));
+            plan.progress = Optional.of(UpdateProgress.begin(ProgressCodec.isRolledBack(plan.entry), now));
         }
         if (!plan.isUpdating()) {
             return Optional.empty();
@@ -33,7 +33,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         if (plan.isPaused()) {
             return Optional.empty();
         }
-        UpdateProgress progress = plan.progress().orElseThrow();
+        UpdateProgress progress = plan.progress.orElseThrow();
         boolean isRollback = progress.isRollback();
         String subject = isRollback ? "rollback" : "update";
         String failures = plan.failed.size() + " of " + Math.max(plan.failed.size(), plan.slots.size())
@@ -45,13 +45,13 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
                 return Optional.of(
                         new UpdateProgress(State.ROLLBACK_STARTED, "rolling back, because " + failures, now, 0));
             }
-            plan.setProgress(new UpdateProgress(
+            plan.progress = Optional.of(new UpdateProgress(
                     isRollback ? State.ROLLBACK_PAUSED : State.PAUSED,
                     subject + " paused, because " + failures,
                     progress.startedMillis(),
                     0));
         } else if (isComplete()) {
-            plan.setProgress(new UpdateProgress(
+            plan.progress = Optional.of(new UpdateProgress(
                     isRollback ? State.ROLLBACK_COMPLETED : State.COMPLETED,
                     subject + " completed" + (plan.failed.isEmpty() ? "" : ", although " + failures),
                     progress.startedMillis(),
