@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.Scope;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TokenEntry;
 import io.dunlin.gossip.GossipConfig;
@@ -36,9 +37,9 @@ import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.swarm.assembly.SystemHost;
-import io.dunlin.swarm.overlay.PolicySettings;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.service.stored.PolicyCodec;
+import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -252,10 +253,11 @@ class ForgedIdentityTest {
         NetworkEntry network = NetworkEntry.of("n", NETWORK);
         apply(new Command.CreateNetwork(isAttachable ? network : network.ingress()));
         for (String name : List.of("db", "api", "web")) {
-            ServiceEntry service = ServiceSettings.entry(name, "n", ServiceSpec.named(name));
+            ServiceEntry service = ServiceCodec.entry(name, "n", ServiceSpec.named(name));
             var settings = new TreeMap<>(
-                    PolicySettings.with(service.settings(), name.equals("db") ? RULES : AccessPolicy.OPEN));
-            settings.put(ServiceEntry.RUN, "{}");
+                    PolicyCodec.with(service, name.equals("db") ? RULES : AccessPolicy.OPEN)
+                            .settings());
+            settings.put(ServiceKeys.RUN, "{}");
             apply(new Command.CreateService(service.settings(settings)));
         }
         db = task(manager, "db", "dbtask");
@@ -264,7 +266,7 @@ class ForgedIdentityTest {
         link.enforceRulesOn(node, _ -> {});
         honest = node.network(NetworkSpec.named(NETWORK));
         for (ServiceEntry service : manager.assignments().orElseThrow().view().services()) {
-            var _ = honest.service(ServiceSettings.spec(service));
+            var _ = honest.service(ServiceCodec.spec(service));
         }
         listener = honest.attach(EndpointSpec.named("db.1.dbtask").sockets())
                 .serverSocketFactory()

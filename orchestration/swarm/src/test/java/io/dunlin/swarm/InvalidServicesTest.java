@@ -12,6 +12,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
@@ -25,11 +26,12 @@ import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.swarm.assembly.NetworkAgent;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.manage.ManagedSwarm;
-import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.Rollouts;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -145,9 +147,9 @@ class InvalidServicesTest {
 
     /** Commits a service without validation, as release 0.2.0 did. */
     private void commit(String name, TaskSpec spec, int replicas, Map<String, String> overrides) throws IOException {
-        ServiceEntry entry = ServiceSettings.entry(name, part.network("backend").id(), ServiceSpec.named(name));
-        var settings =
-                new TreeMap<>(TaskSettings.of(spec, Replicas.of(replicas)).applyTo(entry.settings(), 0));
+        ServiceEntry entry = ServiceCodec.entry(name, part.network("backend").id(), ServiceSpec.named(name));
+        var settings = new TreeMap<>(Rollouts.apply(entry, TaskCodec.of(spec, Replicas.of(replicas)), 0)
+                .settings());
         settings.putAll(overrides);
         var _ = part.change(new Command.RaiseLevel(4));
         assertThat(part.change(new Command.CreateService(entry.settings(settings))))
@@ -257,7 +259,7 @@ class InvalidServicesTest {
     @Test
     void anUnreadableServiceIsListedReportedAndRemovedWhileOthersAreScheduled() throws IOException {
         commit("spread", PROGRAM, 2, Map.of("tasks.spread", "node.labels.zone\nrack"));
-        commit("garbled", PROGRAM, 1, Map.of("spec", "{", ServiceEntry.RUN, "{\"command\":null}"));
+        commit("garbled", PROGRAM, 1, Map.of("spec", "{", ServiceKeys.RUN, "{\"command\":null}"));
         create("good", PROGRAM, Replicas.of(2));
         awaitRunning("good", 2);
         awaitTasks("garbled", tasks -> tasks.stream().anyMatch(task -> task.state() == SwarmTask.State.FAILED));

@@ -1,15 +1,17 @@
 package io.dunlin.swarm.health;
 
-import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
+import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,10 +41,13 @@ final class ServiceProblems {
     static List<Problem> of(ClusterState state, Set<String> down, long nowMillis) {
         Map<String, List<TaskEntry>> tasks =
                 state.tasks().stream().filter(TaskEntry::isWanted).collect(Collectors.groupingBy(TaskEntry::service));
+        List<ParsedService> services =
+                state.services().stream().map(ParsedService::new).toList();
         Map<String, String> unplaced =
-                TaskPlanner.plan(state, Observed.NOTHING, () -> "", nowMillis).waiting();
+                TaskPlanner.preview(state, services, Set.of(), nowMillis).waiting();
         var problems = new ArrayList<Problem>();
-        for (ServiceEntry service : state.services()) {
+        for (ParsedService parsed : services) {
+            ServiceEntry service = parsed.entry();
             if (!service.hasTasks()) {
                 continue;
             }
@@ -52,9 +57,9 @@ final class ServiceProblems {
             String hint = "see \"overlay-node service ps " + service.name() + "\"";
             Optional<String> cause = Optional.ofNullable(unplaced.get(service.id()));
             List<TaskEntry> own = tasks.getOrDefault(service.id(), List.of());
-            ServiceTasks desired;
+            DesiredTasks desired;
             try {
-                desired = ServiceTasks.of(service);
+                desired = parsed.desired();
             } catch (IllegalArgumentException e) {
                 problems.add(new Problem(
                         Problem.SERVICE, subject, cause.orElse("its settings cannot be read: " + e.getMessage())));
@@ -71,12 +76,14 @@ final class ServiceProblems {
         return problems;
     }
 
-    private static Optional<String> shortfall(ServiceTasks desired, List<TaskEntry> tasks, Set<String> down) {
+    private static Optional<String> shortfall(DesiredTasks desired, List<TaskEntry> tasks, Set<String> down) {
         long running = slots(tasks.stream()
                 .filter(task -> task.isRunning() && !down.contains(task.node()))
                 .toList());
         // Expect at least one task, so that a global service with no eligible node is reported as not running.
-        long replicas = desired.isGlobal() ? Math.max(1, slots(tasks)) : desired.replicas();
+        long replicas = desired.isGlobal()
+                ? Math.max(1, slots(tasks))
+                : desired.replicas().count();
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
                 : Optional.empty();
@@ -116,13 +123,11 @@ final class ServiceProblems {
 
     private static Optional<String> pause(
             ServiceEntry service,
-            ServiceTasks desired,
+            DesiredTasks desired,
             List<TaskEntry> tasks,
             Optional<String> unplaced,
             long nowMillis) {
-        if (UpdateProgress.of(service)
-                .filter(update -> update.state().isPaused())
-                .isPresent()) {
+        if (ProgressCodec.update(service).filter(UpdateProgress::isPaused).isPresent()) {
             return Optional.of("a new task has failed");
         }
         List<TaskEntry> updated =
@@ -131,8 +136,9 @@ final class ServiceProblems {
             return Optional.empty();
         }
         // A leader of release 0.2.0 stops at a failed task without recording it.
-        boolean toleratesFailures = desired.updateConfig().maxFailureRatio() > 0
-                || desired.updateConfig().onFailure() == ServiceTasks.FailureAction.CONTINUE;
+        UpdatePolicy policy = desired.replicas().update();
+        boolean toleratesFailures =
+                policy.maxFailureRatio() > 0 || policy.failureAction() == UpdatePolicy.FailureAction.CONTINUE;
         if (!toleratesFailures && updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
             return Optional.of("a new task has failed");
         }

@@ -28,12 +28,12 @@ import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.swarm.SwarmWatch;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.watch.SwarmWatches;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -74,9 +74,10 @@ public final class ManagedSwarm implements Swarm {
         this.nodes = new ManagedNodes(member, host, node);
         this.networks = new ManagedNetworks(member, host, node);
         this.secrets = new ManagedSecrets(member, host);
-        var summaries = new TaskSummaries(host, node);
-        this.tasks = new ManagedTasks(member, summaries);
-        this.services = new ManagedServices(member, node, summaries, new ServiceCache());
+        var parsed = new ParsedServices();
+        var summaries = new TaskSummaries(host, node, parsed);
+        this.tasks = new ManagedTasks(member, summaries, parsed);
+        this.services = new ManagedServices(member, node, summaries, parsed);
         this.configs = new ManagedConfigs(member, host);
         this.tokens = new ManagedTokens(member, host);
         this.watches = new SwarmWatches(member, host);
@@ -251,7 +252,7 @@ public final class ManagedSwarm implements Swarm {
             throws IOException {
         var _ = member.requireManager();
         String id = services.findReadable(network, service).id();
-        changes.update(id, Optional.empty(), change);
+        changes.update(id, change);
         return services.find(null, id);
     }
 
@@ -261,7 +262,7 @@ public final class ManagedSwarm implements Swarm {
             throws IOException {
         var _ = member.requireManager();
         String id = services.findReadable(network, service).id();
-        changes.update(id, Optional.of(new RevisionCheck("service " + service, expectedIndex)), change);
+        changes.update(id, new RevisionCheck("service " + service, expectedIndex), change);
         return services.find(null, id);
     }
 

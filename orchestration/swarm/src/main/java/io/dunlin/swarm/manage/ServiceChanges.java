@@ -4,15 +4,13 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.scheduler.Progress;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
+import io.dunlin.cluster.state.ServiceVersions.Rollback;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.RegistryCredentials;
@@ -21,18 +19,21 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.PolicySettings;
-import io.dunlin.swarm.overlay.PublishedPorts;
-import io.dunlin.swarm.overlay.ServiceJson;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.ServiceJson;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.CredentialsCodec;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.PortCodec;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -64,15 +65,15 @@ record ServiceChanges(ClusterMember member, Host host) {
         ClusterStore manager = member.requireManager();
         ServiceNetworks networks = networks();
         String own = networks.own(service).id();
-        ServiceEntry entry = PublishedPorts.set(
-                ServiceSettings.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
-        entry = ServiceSettings.withMode(
-                withMetadata(entry, service),
+        ServiceEntry entry = PortCodec.set(
+                ServiceCodec.entry(Identifiers.next(host.random()), own, service.spec()), service.published());
+        entry = ServiceCodec.withMode(
+                ServiceCodec.withMetadata(entry, service),
                 service.spec().mode(),
                 !service.spec().vips().isEmpty() || networks.isReachable(service, own));
         if (service.tasks().isPresent()) {
             TaskSpec spec = networks.stored(service.tasks().get(), own, List.of());
-            TaskRules.check(TaskSettings.of(spec, service.replicas()));
+            TaskRules.check(TaskCodec.of(spec, service.replicas()));
             entry = withTasks(entry, spec, service);
         }
         Commits.commit(manager, new Command.CreateService(entry));
@@ -80,30 +81,36 @@ record ServiceChanges(ClusterMember member, Host host) {
         return manager.find(state -> state.service(id)).id();
     }
 
-    /**
-     * Changes the definition of a service.
-     *
-     * @param check the revision that the service must have, if any
-     */
-    void update(String id, Optional<RevisionCheck> check, UnaryOperator<ServiceDefinition> change) throws IOException {
-        commit(id, check, entry -> {
+    /** Changes the definition of a service. An automatic rollback restores only the task specification. */
+    void update(String id, UnaryOperator<ServiceDefinition> change) throws IOException {
+        commit(id, Optional.empty(), Rollback.TASKS, redefinition(change));
+    }
+
+    /** Changes the definition of a service that has a given revision. An automatic rollback restores all of it. */
+    void update(String id, RevisionCheck check, UnaryOperator<ServiceDefinition> change) throws IOException {
+        commit(id, Optional.of(check), Rollback.DEFINITION, redefinition(change));
+    }
+
+    private Change redefinition(UnaryOperator<ServiceDefinition> change) {
+        return entry -> {
             ServiceNetworks networks = networks();
-            ServiceDefinition before = StoredService.read(entry).definition().network(networks.nameOf(entry.network()));
+            var parsed = new ParsedService(entry);
+            ServiceDefinition before = parsed.definition().network(networks.nameOf(entry.network()));
             ServiceDefinition after = change.apply(before.tasks()
                     .map(spec -> before.tasks(networks.listed(spec, entry.network())))
                     .orElse(before));
             requireCompatible(before, after);
             ServiceEntry updated = withoutTaskChanges(entry, before, after);
             if (before.tasks().isEmpty()) {
-                return ServiceSettings.withMode(updated, after.spec().mode(), true);
+                return ServiceCodec.withMode(updated, after.spec().mode(), true);
             }
             TaskSpec old = before.tasks().get();
             TaskSpec spec = networks.stored(after.tasks().orElse(old), entry.network(), old.all(TaskOption.NETWORK));
-            TaskRules.check(ServiceTasks.of(entry), TaskSettings.of(spec, after.replicas()));
+            TaskRules.check(parsed.desired(), TaskCodec.of(spec, after.replicas()));
             // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
             boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
-            return withTasks(ServiceSettings.withMode(updated, after.spec().mode(), needsVip), spec, after);
-        });
+            return withTasks(ServiceCodec.withMode(updated, after.spec().mode(), needsVip), spec, after);
+        };
     }
 
     private static void requireCompatible(ServiceDefinition before, ServiceDefinition after) {
@@ -129,16 +136,10 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
     }
 
-    private static ServiceEntry withMetadata(ServiceEntry entry, ServiceDefinition service) {
-        SortedMap<String, String> settings = ServiceSettings.withAnnotations(
-                ServiceSettings.withLabels(entry.settings(), service.labels()), service.annotations());
-        return entry.settings(PolicySettings.with(settings, service.policy()));
-    }
-
     /** Applies the specification, ports, labels, annotations and policy. What is unchanged keeps its stored form. */
     private static ServiceEntry withoutTaskChanges(
             ServiceEntry entry, ServiceDefinition before, ServiceDefinition after) {
-        ServiceEntry updated = withMetadata(entry, after);
+        ServiceEntry updated = ServiceCodec.withMetadata(entry, after);
         // A specification without virtual IPs keeps the allocated ones.
         ServiceJson old = ServiceJson.of(before.spec()).withoutVips();
         boolean hasSameSpec = ServiceJson.of(after.spec()).withoutVips().equals(old)
@@ -148,14 +149,14 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
         PublishedPort.check(after.spec(), after.published());
         if (!hasSameSpec) {
-            updated = updated.settings(ServiceSettings.withSpec(updated.settings(), after.spec()));
+            updated = ServiceCodec.withSpec(updated, after.spec());
         }
-        return PublishedPorts.set(updated, after.published());
+        return PortCodec.set(updated, after.published());
     }
 
     /** Applies a task specification in its stored form, the scheduling settings and any registry credentials. */
     private ServiceEntry withTasks(ServiceEntry entry, TaskSpec spec, ServiceDefinition service) throws IOException {
-        Optional<String> secret = Optional.ofNullable(entry.settings().get(ServiceEntry.CREDENTIALS));
+        Optional<String> secret = CredentialsCodec.current(entry);
         Optional<RegistryCredentials> credentials = service.registryCredentials();
         if (credentials.isPresent()) {
             if (spec.kind().equals(TaskSpec.PROGRAM)) {
@@ -164,23 +165,18 @@ record ServiceChanges(ClusterMember member, Host host) {
             }
             secret = Optional.of(new ManagedSecrets(member, host).store(credentials.get(), secret));
         }
-        String stored = entry.settings().get(ServiceEntry.RUN);
-        ServiceTasks tasks = stored == null
-                ? TaskSettings.of(spec, service.replicas(), secret.isPresent())
-                : TaskSettings.update(stored, spec, service.replicas(), secret.isPresent());
-        var settings =
-                new TreeMap<>(tasks.applyTo(entry.settings(), host.clock().millis()));
-        secret.ifPresent(name -> settings.put(ServiceEntry.CREDENTIALS, name));
-        String previous = settings.get(ServiceEntry.PREVIOUS_CREDENTIALS);
-        if (credentials.isPresent()
-                && previous != null
-                && tasks.run().equals(stored)
-                && new ManagedSecrets(member, host)
-                        .areFor(previous, credentials.get().server())) {
-            // The password has been rotated, so a rollback must not restore the old one.
-            settings.put(ServiceEntry.PREVIOUS_CREDENTIALS, secret.orElseThrow());
+        DesiredTasks tasks = TaskCodec.update(entry, spec, service.replicas(), secret.isPresent());
+        ServiceEntry updated = Rollouts.apply(entry, tasks, host.clock().millis());
+        if (credentials.isEmpty()) {
+            return updated;
         }
-        return entry.settings(settings);
+        // If only the password has been rotated, a rollback must not restore the old one.
+        Optional<String> previous =
+                CredentialsCodec.previous(updated).filter(_ -> updated.run().equals(entry.run()));
+        boolean isRotated = previous.isPresent()
+                && new ManagedSecrets(member, host)
+                        .areFor(previous.get(), credentials.get().server());
+        return CredentialsCodec.with(updated, secret.orElseThrow(), isRotated);
     }
 
     private ServiceNetworks networks() throws IOException {
@@ -189,29 +185,23 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** Replaces the published ports. Unlike {@link #update}, this does not resume a paused update. */
     void publish(String id, List<PublishedPort> published) throws IOException {
-        commit(id, Optional.empty(), before -> {
-            ServiceSpec spec = ServiceSettings.requestedSpec(before);
+        commit(id, Optional.empty(), Rollback.TASKS, before -> {
+            ServiceSpec spec = ServiceCodec.requestedSpec(before);
             PublishedPort.check(spec, published);
             boolean needsVip = before.hasVip() || published.stream().anyMatch(port -> !port.isOnHost());
-            return PublishedPorts.set(ServiceSettings.withMode(before, spec.mode(), needsVip), published);
+            return PortCodec.set(ServiceCodec.withMode(before, spec.mode(), needsVip), published);
         });
     }
 
     void rollBack(String id) throws IOException {
-        commit(id, Optional.empty(), before -> {
-            SortedMap<String, String> settings =
-                    ServiceTasks.rollBack(before.settings(), host.clock().millis());
-            if (settings.isEmpty()
-                    && ServiceTasks.revert(before, UpdateProgress.started(true, 0))
-                            .isPresent()) {
+        commit(id, Optional.empty(), Rollback.TASKS, before -> {
+            Optional<ServiceEntry> after = Rollouts.rollBack(before, rollbackStarted());
+            if (after.isEmpty() && Rollouts.revert(before, rollbackStarted()).isPresent()) {
                 throw Rejections.invalid(
                         "service " + before.name()
                                 + " cannot be rolled back: it has no earlier tasks to return to. To undo the whole last update, use --full");
             }
-            if (settings.isEmpty()) {
-                throw noPrevious(before);
-            }
-            return before.settings(settings);
+            return after.orElseThrow(() -> noPrevious(before));
         });
     }
 
@@ -220,10 +210,12 @@ record ServiceChanges(ClusterMember member, Host host) {
         commit(
                 id,
                 Optional.of(check),
-                before -> ServiceTasks.revert(
-                                before,
-                                UpdateProgress.started(true, host.clock().millis()))
-                        .orElseThrow(() -> noPrevious(before)));
+                Rollback.DEFINITION,
+                before -> Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before)));
+    }
+
+    private UpdateProgress rollbackStarted() {
+        return UpdateProgress.begin(true, host.clock().millis());
     }
 
     private static SwarmException noPrevious(ServiceEntry service) {
@@ -240,7 +232,7 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
     }
 
-    private void commit(String id, Optional<RevisionCheck> check, Change change) throws IOException {
+    private void commit(String id, Optional<RevisionCheck> check, Rollback rollback, Change change) throws IOException {
         ClusterStore manager = member.requireManager();
         if (check.isPresent()) {
             var _ = Commits.tryExtend(manager);
@@ -253,7 +245,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             ServiceEntry changed = change.apply(before);
             // A manager of version 0.2.0 would keep the record of the previous definition, although it outdates it.
             ServiceEntry after = manager.read(ClusterState::isExtended)
-                    ? ServiceVersions.remember(before, changed, check.isPresent())
+                    ? ServiceVersions.remember(before, changed, rollback)
                     : changed;
             Outcome outcome = Commits.propose(manager, Command.UpdateService.ifUnchanged(before, after));
             if (outcome instanceof Outcome.Rejected rejected
@@ -266,7 +258,7 @@ record ServiceChanges(ClusterMember member, Host host) {
             // Wait for this manager's replica, so that the caller reads its own change. The scheduler may already have
             // changed the service again.
             var _ = manager.find(state -> state.service(id)
-                    .filter(now -> !now.settings().equals(before.settings())
+                    .filter(now -> !now.hasSettingsOf(before)
                             || !now.ports().equals(before.ports())
                             || isApplied(after, now)));
             if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
@@ -291,12 +283,11 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     private static boolean isSame(ServiceEntry one, ServiceEntry other) {
-        return one.ports().equals(other.ports())
-                && Progress.omit(one.settings()).equals(Progress.omit(other.settings()));
+        return one.ports().equals(other.ports()) && ProgressCodec.omit(one).hasSettingsOf(ProgressCodec.omit(other));
     }
 
     private static boolean isApplied(ServiceEntry change, ServiceEntry now) {
-        return now.settings().equals(change.settings()) && PublishedPorts.has(now, PublishedPorts.of(change));
+        return now.hasSettingsOf(change) && PortCodec.has(now, PortCodec.of(change));
     }
 
     private void pause(Duration time) throws InterruptedIOException {

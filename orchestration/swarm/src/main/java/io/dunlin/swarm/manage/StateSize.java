@@ -1,10 +1,10 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceSize;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,7 +40,7 @@ final class StateSize {
             case Command.CreateService create -> size(state, create.service());
             case Command.UpdateService update ->
                 state.service(update.service())
-                        .map(before -> size(state, before.settings(update.settings())) - size(state, before))
+                        .map(before -> size(state, update.applyTo(before)) - size(state, before))
                         .orElse(0L);
             case Command.CreateNetwork create -> size(create.network().labels());
             case Command.SetNode set -> growth(state, set.node(), set.labels());
@@ -73,7 +73,7 @@ final class StateSize {
      * a swarm that is over the limit could not remove labels.
      */
     private static long size(ClusterState state, ServiceEntry service, ServiceSize size) {
-        return size.ownBytes() + ServiceTasks.count(service, state.nodes().size()) * size.bytesPerTask();
+        return size.ownBytes() + ReplicasCodec.maxTasks(service, state.nodes().size()) * size.bytesPerTask();
     }
 
     private static long size(Map<String, String> labels) {

@@ -1,14 +1,13 @@
 package io.dunlin.swarm.tasks;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,10 +56,10 @@ public record Assignment(
             NodeView view, NodeView.Task task, ServiceEntry service, Origin origin, String node, NodeDescription host) {
         String name = task.name(service.name());
         TaskSpec spec = new Templates(
-                        new Templates.Service(service.id(), service.name(), ServiceSettings.labels(service)),
+                        new Templates.Service(service.id(), service.name(), ServiceCodec.labels(service)),
                         new Templates.Node(node, host.hostname(), host.os(), host.architecture()),
                         new Templates.Task(task.id(), name, task.slot()))
-                .expand(TaskSettings.readAssigned(task.run()));
+                .expand(TaskCodec.readAssigned(task.run()));
         rejectNul(spec);
         return new Assignment(
                 task.id(),
@@ -75,7 +74,7 @@ public record Assignment(
                         .filter(network -> network.isIngress() && spec.isSet(TaskOption.ISOLATED))
                         .map(NetworkEntry::name)
                         .findFirst(),
-                ServiceTasks.isJob(service.settings()),
+                service.isJob(),
                 origin,
                 task.attempts(),
                 task.failures());

@@ -1,7 +1,5 @@
 package io.dunlin.swarm.watch;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
@@ -10,8 +8,9 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmEvent.Action;
-import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.ReplicasCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.watch.TrackedTable.Change;
 import java.time.Clock;
 import java.util.HashMap;
@@ -102,9 +101,9 @@ final class StateChanges implements Consumer<ClusterState> {
             // A global service has no replica count, and counts as 0 in a swarm without nodes.
             differences.add(
                     "replicas",
-                    Long.toString(ServiceTasks.count(before, 0)),
-                    Long.toString(ServiceTasks.count(after, 0)));
-            if (!run(before).equals(run(after))) {
+                    Long.toString(ReplicasCodec.maxTasks(before, 0)),
+                    Long.toString(ReplicasCodec.maxTasks(after, 0)));
+            if (!before.run().equals(after.run())) {
                 differences.add("image", image(before), image(after));
             }
         }
@@ -113,25 +112,17 @@ final class StateChanges implements Consumer<ClusterState> {
     }
 
     private static String updateState(ServiceEntry service) {
-        return UpdateProgress.of(service)
+        return ProgressCodec.update(service)
                 .map(progress -> Differences.text(progress.state()))
                 .orElse("");
     }
 
-    private static String run(ServiceEntry service) {
-        return service.settings().getOrDefault(ServiceEntry.RUN, "");
-    }
-
-    /** Returns a service's image, or an empty string if it runs none. */
+    /** Returns a service's image, or an empty string if it runs none or its specification is unreadable. */
     private static String image(ServiceEntry service) {
-        if (!TaskSpec.IMAGE.equals(service.settings().get(ServiceEntry.KIND))) {
-            return "";
-        }
-        try {
-            return TaskSettings.read(run(service)).command().getFirst();
-        } catch (RuntimeException _) {
-            return ""; // The service reports its unreadable settings itself, and its event must not be lost.
-        }
+        return TaskCodec.tryRead(service.run())
+                .filter(_ -> service.hasContainers())
+                .flatMap(spec -> spec.command().stream().findFirst())
+                .orElse("");
     }
 
     private static <E> E latest(Change<E> change) {

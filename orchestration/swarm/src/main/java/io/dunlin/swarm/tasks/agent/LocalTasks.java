@@ -1,7 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -9,9 +8,11 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.readiness.ServicePorts;
+import io.dunlin.swarm.scheduler.TaskKinds;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.Assignment.Origin;
@@ -229,11 +230,7 @@ final class LocalTasks {
     }
 
     private Optional<TaskRunner> runnerOf(NodeView.Task task) {
-        try {
-            return runners.find(TaskSettings.read(task.run()).kind());
-        } catch (IllegalArgumentException _) {
-            return Optional.empty(); // The error was reported while the task was wanted.
-        }
+        return TaskCodec.tryRead(task.run()).map(TaskSpec::kind).flatMap(runners::find);
     }
 
     /** Returns the current ports of a task's service. If they cannot be read, the task keeps the previous ones. */

@@ -5,11 +5,6 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
-import io.dunlin.cluster.scheduler.Observed;
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner;
-import io.dunlin.cluster.scheduler.plan.TaskPlanner.Step;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
@@ -19,6 +14,12 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.swarm.scheduler.Observed;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner;
+import io.dunlin.swarm.scheduler.plan.TaskPlanner.Step;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ParsedServices;
+import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>The CLI sends the service to a manager's control API, which calls {@link io.dunlin.swarm.Swarm#createService}.
  *       An embedding application calls that method directly.
- *   <li>{@code ServiceChanges} validates the service and encodes its desired state as {@link ServiceTasks}.
+ *   <li>{@code ServiceChanges} validates the service, and encodes it as a {@link ServiceEntry}.
  *   <li>The leader commits {@link Command.CreateService} to the Raft log. Every manager applies the command to its
  *       {@link ClusterState}, which allocates the virtual IPs and published ports. The CLI then receives its response.
  *   <li>On the leader, this class detects the state change in its next reconciliation round. It adds information that
@@ -113,7 +113,7 @@ public final class Orchestrator implements AutoCloseable {
     // The following fields are confined to the orchestrator's thread.
     private final ExpectedNodes expected;
     private final TemporaryNodeReaper reaper;
-    private final TraitsCache traits = new TraitsCache();
+    private ParsedServices parsed = new ParsedServices();
     private TaskTimers timers;
     private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
@@ -229,6 +229,7 @@ public final class Orchestrator implements AutoCloseable {
             if (!isActive) {
                 lastInputs = PlanInputs.UNKNOWN;
                 timers = new TaskTimers(host.nanoClock());
+                parsed = new ParsedServices();
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
                 reaper.reset();
@@ -313,11 +314,10 @@ public final class Orchestrator implements AutoCloseable {
         if (state.changes() != inputs.changes()) {
             timers.update(state);
         }
-        traits.beginStep();
         return TaskPlanner.plan(
                 state,
                 new Observed(inputs.lost(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
-                traits::get,
+                parsed,
                 () -> Identifiers.next(host.random()),
                 host.clock().millis());
     }
@@ -335,7 +335,7 @@ public final class Orchestrator implements AutoCloseable {
         for (Command.UpdateService update : plan.updates()) {
             ServiceEntry service = before.get(update.service());
             if (service != null && (isAtomic || commitSeparately(manager, update))) {
-                logProgress(service, service.settings(update.settings()));
+                logProgress(service, update.applyTo(service));
             }
         }
     }
@@ -346,7 +346,7 @@ public final class Orchestrator implements AutoCloseable {
      */
     private static boolean commitSeparately(ClusterStore manager, Command.UpdateService update) throws IOException {
         boolean isCurrent = manager.read(state -> state.service(update.service()))
-                .map(service -> Command.UpdateService.ifUnchanged(service, update.ports(), update.settings()))
+                .map(service -> Command.UpdateService.ifUnchanged(service, update.applyTo(service)))
                 .filter(update::equals)
                 .isPresent();
         return isCurrent && isAccepted(manager, update);
@@ -367,15 +367,14 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     private void logProgress(ServiceEntry before, ServiceEntry after) {
-        Optional<UpdateProgress> progress = UpdateProgress.of(after);
-        if (!Objects.equals(
-                before.settings().get(ServiceEntry.RUN), after.settings().get(ServiceEntry.RUN))) {
+        Optional<UpdateProgress> progress = ProgressCodec.update(after);
+        if (!before.run().equals(after.run())) {
             LOG.warn(
                     log,
                     "service " + after.name()
                             + " is being rolled back to its previous specification because its new tasks are failing");
-        } else if (!progress.equals(UpdateProgress.of(before))) {
-            progress.filter(each -> each.state().isPaused())
+        } else if (!progress.equals(ProgressCodec.update(before))) {
+            progress.filter(UpdateProgress::isPaused)
                     .ifPresent(each -> LOG.warn(log, "service " + after.name() + ": " + each.message()));
         }
     }

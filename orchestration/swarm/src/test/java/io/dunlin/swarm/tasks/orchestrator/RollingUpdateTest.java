@@ -2,12 +2,9 @@ package io.dunlin.swarm.tasks.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.UpdateProgress.State;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
@@ -15,6 +12,10 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import io.dunlin.swarm.UpdateStatus.State;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -46,10 +47,10 @@ class RollingUpdateTest {
         assertThat(agents.progress().state()).isEqualTo(State.COMPLETED);
         assertThat(agents.progress().completedMillis() - agents.progress().startedMillis())
                 .isBetween(10_000L, 12_000L);
-        assertThat(swarm.service().settings().keySet()).noneMatch(key -> key.startsWith(ServiceEntry.EXTENDED_PREFIX));
+        assertThat(swarm.service().settings().keySet()).noneMatch(key -> key.startsWith(ServiceKeys.EXTENDED_PREFIX));
 
         swarm.updateService(TaskSpec.program("v2"), Replicas.of(3));
-        assertThat(UpdateProgress.of(swarm.service())).isEmpty();
+        assertThat(ProgressCodec.update(swarm.service())).isEmpty();
         swarm.updateService(TaskSpec.program("v3"), Replicas.of(3));
         assertThat(agents.progress().state()).isEqualTo(State.UPDATING);
     }
@@ -118,7 +119,7 @@ class RollingUpdateTest {
         agents.fails = (_, _) -> true;
         agents.run(60);
         assertThat(agents.progress().state()).isEqualTo(State.ROLLBACK_PAUSED);
-        assertThat(ServiceTasks.rollBack(agents.swarm.service().settings(), 0))
+        assertThat(Rollouts.rollBack(agents.swarm.service(), UpdateProgress.begin(true, 0)))
                 .as("a manual rollback to the failed version")
                 .isEmpty();
     }

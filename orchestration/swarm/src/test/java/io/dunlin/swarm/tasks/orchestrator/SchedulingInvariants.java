@@ -1,13 +1,15 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.scheduler.ServiceTasks;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.orchestrator.SimulatedProcess.Behavior;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -134,7 +136,7 @@ final class SchedulingInvariants {
         }
         changes = latest;
         swarm.read(ClusterState::tasks).forEach(task -> assignedAt.putIfAbsent(task.id(), now()));
-        UpdateProgress.of(swarm.service(WEB))
+        ProgressCodec.update(swarm.service(WEB))
                 .filter(update -> statuses.add(update.state() + " " + update.startedMillis()))
                 .ifPresent(update -> count(update.state().name()));
         List<TaskEntry> wanted =
@@ -147,15 +149,15 @@ final class SchedulingInvariants {
     }
 
     private void checkStop(TaskEntry task, List<TaskEntry> wanted) {
-        ServiceTasks desired = ServiceTasks.of(swarm.service(WEB));
+        DesiredTasks desired = new ParsedService(swarm.service(WEB)).desired();
         if (isBad(task.run()) || !isBad(desired.run())) {
             return;
         }
         count("good tasks stopped during a bad update");
-        int parallelism = desired.updateConfig().parallelism();
+        int parallelism = desired.replicas().update().parallelism();
         long slots = desired.isGlobal()
                 ? swarm.hosts.stream().filter(this::isEligible).count()
-                : desired.replicas();
+                : desired.replicas().count();
         boolean isAllAtOnce = isStopFirst && (parallelism == 0 || parallelism >= slots);
         mustRecover &= !isAllAtOnce || isDrained(task);
         if (wanted.stream().anyMatch(this::isHealthy)) {
@@ -171,7 +173,7 @@ final class SchedulingInvariants {
     }
 
     private static boolean isBad(String run) {
-        return Behavior.of(TaskSettings.read(run)).isBad();
+        return Behavior.of(TaskCodec.read(run)).isBad();
     }
 
     private boolean isDrained(TaskEntry task) {
@@ -205,7 +207,7 @@ final class SchedulingInvariants {
     }
 
     void checkRecovery() {
-        if (mustRecover && isBad(ServiceTasks.of(swarm.service(WEB)).run())) {
+        if (mustRecover && isBad(swarm.service(WEB).run())) {
             count("recoveries during a bad update");
             require(hasRecovered(), LAST_HEALTHY, "none is left after all faults were repaired");
         }
@@ -226,9 +228,9 @@ final class SchedulingInvariants {
 
     /** Returns what is still missing from the desired state; empty if nothing is. */
     String divergence() {
-        ServiceTasks web = ServiceTasks.of(swarm.service(WEB));
-        String version = String.join(" ", TaskSettings.read(web.run()).command());
-        int replicas = web.isGlobal() ? swarm.hosts.size() : web.replicas();
+        DesiredTasks web = new ParsedService(swarm.service(WEB)).desired();
+        String version = String.join(" ", TaskCodec.read(web.run()).command());
+        int replicas = web.isGlobal() ? swarm.hosts.size() : web.replicas().count();
         List<SimulatedProcess> processes = swarm.processes(WEB);
         if (processes.size() != replicas
                 || processes.stream().map(process -> process.slot).distinct().count() != replicas
@@ -238,15 +240,17 @@ final class SchedulingInvariants {
         if (swarm.tasks(WEB).size() != replicas || !swarm.tasks(WEB).stream().allMatch(TaskEntry::isRunning)) {
             return "the managers list " + swarm.tasks(WEB);
         }
-        if (UpdateProgress.of(swarm.service(WEB))
-                .filter(update -> update.state().isCompleted())
+        if (ProgressCodec.update(swarm.service(WEB))
+                .filter(UpdateProgress::isCompleted)
                 .isEmpty()) {
-            return "the update is " + UpdateProgress.of(swarm.service(WEB));
+            return "the update is " + ProgressCodec.update(swarm.service(WEB));
         }
-        ServiceTasks batch = ServiceTasks.of(swarm.service(BATCH));
-        TaskCounts counts =
-                swarm.read(state -> TaskCounts.of(state, swarm.service(BATCH), swarm.tasks(BATCH), Set.of()));
-        if (!isRunOnce && counts.completed() != (batch.isGlobal() ? swarm.hosts.size() : batch.replicas())) {
+        var job = new ParsedService(swarm.service(BATCH));
+        DesiredTasks batch = job.desired();
+        TaskCounts counts = swarm.read(state -> TaskCounts.of(state, job, swarm.tasks(BATCH), Set.of()));
+        int completions =
+                batch.isGlobal() ? swarm.hosts.size() : batch.replicas().count();
+        if (!isRunOnce && counts.completed() != completions) {
             return "the job has " + counts;
         }
         return swarm.processes(BATCH).isEmpty() ? "" : "these still run: " + swarm.processes(BATCH);

@@ -1,8 +1,6 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.cluster.manager.MemoryClusterMember;
-import io.dunlin.cluster.scheduler.UpdateProgress;
-import io.dunlin.cluster.scheduler.plan.TaskCounts;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeCapacity;
@@ -13,7 +11,11 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.scheduler.plan.TaskCounts;
+import io.dunlin.swarm.service.UpdateProgress;
+import io.dunlin.swarm.service.stored.ParsedService;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
 import java.util.Comparator;
@@ -125,7 +127,7 @@ final class ScriptedAgents {
     }
 
     private static String program(TaskEntry task) {
-        return TaskSettings.read(task.run()).command().getFirst();
+        return TaskCodec.read(task.run()).command().getFirst();
     }
 
     /** Returns the tasks that should run, by slot and then by program. */
@@ -150,10 +152,11 @@ final class ScriptedAgents {
     }
 
     UpdateProgress progress() {
-        return UpdateProgress.of(swarm.service()).orElseThrow();
+        return ProgressCodec.update(swarm.service()).orElseThrow();
     }
 
     TaskCounts counts() {
-        return swarm.read(state -> TaskCounts.of(state, swarm.service(), state.tasks(), Set.of()));
+        var service = new ParsedService(swarm.service());
+        return swarm.read(state -> TaskCounts.of(state, service, state.tasks(), Set.of()));
     }
 }

@@ -3,7 +3,6 @@ package io.dunlin.swarm.tasks.orchestrator;
 import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -16,8 +15,10 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.service.stored.ProgressCodec;
+import io.dunlin.swarm.service.stored.Rollouts;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -151,13 +151,13 @@ final class SimulatedSwarm {
         boolean exists = read(state -> state.service(name).isPresent());
         ServiceEntry entry = exists
                 ? service(name)
-                : ServiceSettings.entry(name, NETWORK, ServiceSpec.named(name).port(80));
-        SortedMap<String, String> settings = TaskSettings.of(spec, replicas)
-                .applyTo(entry.settings(), time.host.clock().millis());
+                : ServiceCodec.entry(name, NETWORK, ServiceSpec.named(name).port(80));
+        ServiceEntry after = Rollouts.apply(
+                entry, TaskCodec.of(spec, replicas), time.host.clock().millis());
         commit(
                 exists
-                        ? new Command.UpdateService(name, List.of(), settings)
-                        : new Command.CreateService(entry.settings(settings)));
+                        ? new Command.UpdateService(name, List.of(), after.settings())
+                        : new Command.CreateService(after));
     }
 
     void setAvailability(SimulatedHost host, Availability availability) {
@@ -217,7 +217,7 @@ final class SimulatedSwarm {
                     task.phase() + (task.isWanted() ? "" : ", to be stopped"));
         }
         for (ServiceEntry service : read(ClusterState::services)) {
-            UpdateProgress.of(service).ifPresent(update -> traceChange("  " + service.name(), update.message()));
+            ProgressCodec.update(service).ifPresent(update -> traceChange("  " + service.name(), update.message()));
         }
     }
 
