@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -119,8 +120,9 @@ final class StateChanges implements Consumer<ClusterState> {
 
     /** Returns a service's image, or an empty string if it runs none or its specification is unreadable. */
     private static String image(ServiceEntry service) {
-        return TaskCodec.tryRead(service.run())
-                .filter(_ -> service.hasContainers())
+        return Optional.of(service)
+                .filter(ServiceEntry::hasContainers)
+                .flatMap(_ -> TaskCodec.tryRead(service.run()))
                 .flatMap(spec -> spec.command().stream().findFirst())
                 .orElse("");
     }

@@ -44,6 +44,7 @@ final class Round {
     private final Observed observed;
     private final Function<String, Optional<TaskSpec>> parser;
     private final Map<String, TaskSpec> specs = new HashMap<>();
+    private final Map<String, Boolean> runOnce = new HashMap<>();
     private final Map<String, List<NetworkEntry>> retiredByNode = new HashMap<>();
     private final Map<String, Boolean> hadTasksRecently = new HashMap<>();
     private Duration nextStepIn = TaskPlanner.Step.NEVER;
@@ -91,7 +92,7 @@ final class Round {
 
     /** Returns whether a slot runs a specification at most once. */
     boolean isRunOnce(String run) {
-        return spec(run).restart() == TaskSpec.Restart.NONE;
+        return runOnce.computeIfAbsent(run, _ -> spec(run).restart() == TaskSpec.Restart.NONE);
     }
 
     Observed.Task observed(TaskEntry task) {

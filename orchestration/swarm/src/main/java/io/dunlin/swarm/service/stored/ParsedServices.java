@@ -32,13 +32,14 @@ public final class ParsedServices {
 
     /** Returns all services of a cluster state or a view, and forgets the removed ones. */
     public List<ParsedService> all(Collection<ServiceEntry> existing) {
+        List<ParsedService> all = existing.stream().map(this::get).toList();
         trim(existing);
-        return existing.stream().map(this::get).toList();
+        return all;
     }
 
-    /** Forgets the removed services once they make up half of the cache. */
+    /** Forgets the removed services if the cache has more entries than there are services. */
     public void trim(Collection<ServiceEntry> existing) {
-        if (byId.size() > 2 * existing.size()) {
+        if (byId.size() > existing.size()) {
             byId.keySet().retainAll(existing.stream().map(ServiceEntry::id).collect(Collectors.toSet()));
         }
     }

@@ -37,7 +37,7 @@ class ParsedServicesTest {
         List<ServiceEntry> entries = List.of(service("a", Map.of()), service("b", Map.of()), service("c", Map.of()));
         List<ParsedService> before = parsed.all(entries);
 
-        assertThat(parsed.all(entries.subList(0, 1))).containsExactly(before.getFirst());
+        assertThat(parsed.all(entries.subList(0, 2))).isEqualTo(before.subList(0, 2));
         assertThat(parsed.get(entries.getLast())).isNotSameAs(before.getLast());
     }
 
