@@ -114,7 +114,7 @@
                   <artifact>io.dunlin:node</artifact>
                   <excludes>
                     <exclude>io/dunlin/node/package-info.class</exclude>
-                    <exclude>io/dunlin/node/path/package-info.class</exclude>
+                    <exclude>io/dunlin/node/packet/path/package-info.class</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -12,7 +12,7 @@ module io.dunlin.node {
     requires static transitive org.jspecify;
 
     exports io.dunlin.node;
-    exports io.dunlin.node.addresses to
+    exports io.dunlin.node.state.addresses to
             io.dunlin.swarm;
     exports io.dunlin.node.local to
             io.dunlin.daemon,
@@ -29,7 +29,7 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
-    exports io.dunlin.node.upkeep to
+    exports io.dunlin.node.reconcile.loops to
             io.dunlin.daemon,
             io.dunlin.overlay,
             io.dunlin.swarm;
@@ -39,7 +39,7 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
-    exports io.dunlin.node.records to
+    exports io.dunlin.node.state.records to
             io.dunlin.daemon,
             io.dunlin.overlay;
 }

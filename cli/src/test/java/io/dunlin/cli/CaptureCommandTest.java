@@ -11,7 +11,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Program;
 import io.dunlin.testkit.Transport;

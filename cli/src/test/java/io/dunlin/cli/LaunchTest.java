@@ -72,7 +72,7 @@ class LaunchTest {
                 }
                 assertThat(line).as(() -> String.join("\n", said)).isNotNull();
             }
-            assertThat(said).anyMatch(line -> line.contains("io.dunlin.node.peers.GossipedPeers"));
+            assertThat(said).anyMatch(line -> line.contains("io.dunlin.node.state.peers.GossipedPeers"));
             assertThat(said).noneMatch(line -> line.contains("io.dunlin.gossip.sockets."));
         } finally {
             process.destroyForcibly().waitFor();

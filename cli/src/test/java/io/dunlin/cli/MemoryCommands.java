@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.MemorySwarm;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.Swarm;

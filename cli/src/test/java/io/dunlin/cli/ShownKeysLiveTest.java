@@ -17,7 +17,7 @@ import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;

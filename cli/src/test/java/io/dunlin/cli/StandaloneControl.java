@@ -9,7 +9,7 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.swarm.SwarmNode;

@@ -11,7 +11,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,9 +1,9 @@
 package io.dunlin.node;
 
-import io.dunlin.node.explain.Explainer;
-import io.dunlin.node.records.EndpointRecord;
-import io.dunlin.node.services.EndpointHealth;
-import io.dunlin.node.upkeep.RouteMonitor;
+import io.dunlin.node.diagnosis.explain.Explainer;
+import io.dunlin.node.network.endpoints.RouteMonitor;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.services.EndpointHealth;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.Route;

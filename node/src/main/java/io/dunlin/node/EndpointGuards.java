@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.services.ClientPorts;
+import io.dunlin.node.state.services.ClientPorts;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.LegalName;
-import io.dunlin.node.explain.LocalCauses;
+import io.dunlin.node.diagnosis.explain.LocalCauses;
 import io.dunlin.tcp.sockets.Names;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-import io.dunlin.node.explain.LocalCauses;
+import io.dunlin.node.diagnosis.explain.LocalCauses;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.sockets.Routes;
 import io.dunlin.vxlan.wire.IpAddress;

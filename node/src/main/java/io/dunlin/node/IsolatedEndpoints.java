@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
-import io.dunlin.node.names.NodeDns;
-import io.dunlin.node.path.Isolation;
+import io.dunlin.node.edge.dns.NodeDns;
+import io.dunlin.node.state.services.Isolation;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package io.dunlin.node;
 
-import io.dunlin.node.multicast.GroupAddress;
-import io.dunlin.node.multicast.GroupDirectory;
-import io.dunlin.node.multicast.GroupMember;
+import io.dunlin.node.state.multicast.GroupAddress;
+import io.dunlin.node.state.multicast.GroupDirectory;
+import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

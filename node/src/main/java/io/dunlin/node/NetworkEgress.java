@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
-import io.dunlin.node.gateway.DefaultRoutes;
-import io.dunlin.node.gateway.NetworkGateway;
+import io.dunlin.node.edge.gateway.DefaultRoutes;
+import io.dunlin.node.edge.gateway.NetworkGateway;
 import io.dunlin.node.platform.NamespaceInfo;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.Cidr;

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
-import io.dunlin.node.peers.Claim;
-import io.dunlin.node.records.RowKey;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.records.RowKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.dunlin.node;
 
-import io.dunlin.node.host.EventLoop;
-import io.dunlin.node.host.HostSockets;
-import io.dunlin.node.mesh.HostPort;
-import io.dunlin.node.mesh.IngressEndpoint;
-import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.HostPort;
+import io.dunlin.node.edge.mesh.IngressEndpoint;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.dunlin.node;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;

@@ -1,11 +1,11 @@
 package io.dunlin.node;
 
-import io.dunlin.node.upkeep.AttachedEndpoint;
-import io.dunlin.node.upkeep.EndpointReconciler;
-import io.dunlin.node.upkeep.ReconcileLoop;
-import io.dunlin.node.upkeep.ResourceFactory;
-import io.dunlin.node.upkeep.ResourceReconciler;
-import io.dunlin.node.upkeep.ServiceReconciler;
+import io.dunlin.node.reconcile.loops.AttachedEndpoint;
+import io.dunlin.node.reconcile.loops.EndpointReconciler;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ResourceFactory;
+import io.dunlin.node.reconcile.loops.ResourceReconciler;
+import io.dunlin.node.reconcile.loops.ServiceReconciler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.dunlin.node;
 
-import io.dunlin.node.flows.Disclosure;
-import io.dunlin.node.flows.FlowQueries;
-import io.dunlin.node.flows.MergedFlows;
-import io.dunlin.node.flows.TableSnapshot;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.node.packet.flows.Disclosure;
+import io.dunlin.node.packet.flows.FlowQueries;
+import io.dunlin.node.packet.flows.MergedFlows;
+import io.dunlin.node.packet.flows.TableSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.peers.LostPeers;
-import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.state.peers.LostPeers;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;

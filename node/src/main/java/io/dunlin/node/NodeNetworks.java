@@ -1,8 +1,8 @@
 package io.dunlin.node;
 
-import io.dunlin.node.keys.NodeEncryption;
-import io.dunlin.node.services.EndpointHealth;
-import io.dunlin.node.services.HealthChecks;
+import io.dunlin.node.packet.NodeEncryption;
+import io.dunlin.node.state.services.EndpointHealth;
+import io.dunlin.node.state.services.HealthChecks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.Member;
 import io.dunlin.node.managers.PeerListener;
-import io.dunlin.node.peers.AnnouncedPeer;
-import io.dunlin.node.peers.ClusterMember;
-import io.dunlin.node.peers.GossipedPeers;
-import io.dunlin.node.peers.HostTable;
+import io.dunlin.node.state.peers.AnnouncedPeer;
+import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;

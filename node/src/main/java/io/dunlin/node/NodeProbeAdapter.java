@@ -1,10 +1,10 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.Row;
-import io.dunlin.node.path.ProbeStage;
-import io.dunlin.node.peers.AnnouncedPeer;
-import io.dunlin.node.peers.ClusterMember;
-import io.dunlin.node.probes.PathProber;
+import io.dunlin.node.nat.probes.PathProber;
+import io.dunlin.node.packet.path.ProbeStage;
+import io.dunlin.node.state.peers.AnnouncedPeer;
+import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Set;

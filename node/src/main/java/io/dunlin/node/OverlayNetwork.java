@@ -1,13 +1,13 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.dns.ZoneSpec;
-import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.background.RareEvents;
-import io.dunlin.node.peers.ClusterMember;
-import io.dunlin.node.peers.GossipedPeers;
-import io.dunlin.node.records.EndpointRecord;
-import io.dunlin.node.records.ServiceRole;
-import io.dunlin.node.services.NameInNetwork;
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;

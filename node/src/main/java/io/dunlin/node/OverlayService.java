@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-import io.dunlin.node.records.ServiceRecord;
+import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-import io.dunlin.node.capture.CaptureReader;
+import io.dunlin.node.packet.capture.CaptureReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

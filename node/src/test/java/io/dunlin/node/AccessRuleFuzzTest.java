@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.node.records.PolicyRecord;
+import io.dunlin.node.state.records.PolicyRecord;
 
 /** Parses arbitrary bytes as a rule and as a gossiped policy. Whatever is accepted must survive a round trip. */
 class AccessRuleFuzzTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.node.addresses.AddressAuthority;
+import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

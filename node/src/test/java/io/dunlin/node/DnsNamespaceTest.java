@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
-import io.dunlin.node.path.Associations;
+import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;

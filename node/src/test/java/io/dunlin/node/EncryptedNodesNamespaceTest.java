@@ -4,7 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.node.path.Associations;
+import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;

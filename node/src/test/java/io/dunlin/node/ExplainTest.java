@@ -11,7 +11,7 @@ import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
 import io.dunlin.node.Explanation.Step;
 import io.dunlin.node.Explanation.Verdict;
-import io.dunlin.node.path.Associations;
+import io.dunlin.node.packet.path.Associations;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import java.io.IOException;
 import java.net.InetAddress;

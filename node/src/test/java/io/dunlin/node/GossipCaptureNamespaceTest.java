@@ -9,7 +9,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.RotationConfig;
-import io.dunlin.node.keys.ClusterKeys;
+import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import java.io.IOException;

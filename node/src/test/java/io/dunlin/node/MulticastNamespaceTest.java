@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dunlin.node.NodeConfig.SocketKind;
-import io.dunlin.node.multicast.MembershipReport.Change;
-import io.dunlin.node.multicast.MembershipReport.Kind;
+import io.dunlin.node.state.multicast.MembershipReport.Change;
+import io.dunlin.node.state.multicast.MembershipReport.Kind;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -11,7 +11,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.NatLab.Connection;
 import io.dunlin.node.NatLab.Router;
 import io.dunlin.node.PathStatus.Kind;
-import io.dunlin.node.routes.RelayLimits;
+import io.dunlin.node.packet.routes.RelayLimits;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;

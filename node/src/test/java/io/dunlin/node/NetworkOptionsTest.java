@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.node.records.NetworkRecord;
+import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;

@@ -2,15 +2,15 @@ package io.dunlin.node;
 
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.node.LoopbackNodes.read;
-import static io.dunlin.node.capture.Pcapng.hex;
+import static io.dunlin.node.packet.capture.Pcapng.hex;
 import static io.dunlin.testkit.Await.await;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dunlin.node.capture.Pcapng;
-import io.dunlin.node.path.Associations;
+import io.dunlin.node.packet.capture.Pcapng;
+import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Program;
 import io.dunlin.testkit.Transport;

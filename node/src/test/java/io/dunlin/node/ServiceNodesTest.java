@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.lb.Backend;
-import io.dunlin.node.records.ServiceRecord;
+import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import static io.dunlin.testkit.Await.await;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.state.records.NodeRecord;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

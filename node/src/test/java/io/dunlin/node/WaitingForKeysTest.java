@@ -4,8 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.path.Associations;
-import io.dunlin.node.path.HeldPackets;
+import io.dunlin.node.packet.path.Associations;
+import io.dunlin.node.packet.path.HeldPackets;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;

@@ -6,7 +6,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.policy.OutsideClients;
+import io.dunlin.node.packet.policy.OutsideClients;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.BindException;
 import java.net.ConnectException;

@@ -4,7 +4,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.RemoteEndpoint;
-import io.dunlin.node.peers.HostTable;
+import io.dunlin.node.state.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.SocketException;

@@ -6,7 +6,7 @@ import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import java.time.Duration;
 import java.util.ArrayList;

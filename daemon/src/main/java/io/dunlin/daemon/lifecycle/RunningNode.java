@@ -13,7 +13,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.RejectedStateException;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;

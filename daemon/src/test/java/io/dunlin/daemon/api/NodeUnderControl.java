@@ -11,7 +11,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

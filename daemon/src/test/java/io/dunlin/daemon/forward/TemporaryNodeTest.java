@@ -19,7 +19,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.seeds.DataPathDiscovery;
 import io.dunlin.overlay.settings.Progress;

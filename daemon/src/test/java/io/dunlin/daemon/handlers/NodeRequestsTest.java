@@ -27,7 +27,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
-import io.dunlin.node.upkeep.EndpointReconciler;
+import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.Ipv4Packet;

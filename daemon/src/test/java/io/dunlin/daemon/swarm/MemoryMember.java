@@ -12,7 +12,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;

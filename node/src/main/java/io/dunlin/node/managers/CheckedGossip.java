@@ -2,8 +2,8 @@ package io.dunlin.node.managers;
 
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.node.peers.ClusterMember.Update;
-import io.dunlin.node.records.NodeRecordSigner;
+import io.dunlin.node.state.peers.ClusterMember.Update;
+import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.dunlin.node.nat;
 
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerPath;
-import io.dunlin.node.traversal.PathFinder;
+import io.dunlin.node.nat.traversal.PathFinder;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

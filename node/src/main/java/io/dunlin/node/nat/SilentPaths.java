@@ -1,7 +1,7 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.node.routes.PeerRoute;
-import io.dunlin.node.traversal.PathFinder.Report;
+import io.dunlin.node.nat.traversal.PathFinder.Report;
+import io.dunlin.node.packet.routes.PeerRoute;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

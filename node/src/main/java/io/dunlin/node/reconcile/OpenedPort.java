@@ -1,7 +1,7 @@
 package io.dunlin.node.reconcile;
 
 import io.dunlin.node.OpenPort;
-import io.dunlin.node.upkeep.ResourceFactory;
+import io.dunlin.node.reconcile.loops.ResourceFactory;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.dunlin.node.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.routes.PeerRoute.Kind;
-import io.dunlin.node.traversal.PathFinder.Report;
+import io.dunlin.node.nat.traversal.PathFinder.Report;
+import io.dunlin.node.packet.routes.PeerRoute.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

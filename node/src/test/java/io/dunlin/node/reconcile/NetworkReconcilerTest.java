@@ -8,7 +8,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.List;

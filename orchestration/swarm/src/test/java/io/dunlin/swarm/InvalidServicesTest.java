@@ -21,7 +21,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.assembly.NetworkAgent;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.manage.ManagedSwarm;

@@ -15,7 +15,7 @@ import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Cluster;

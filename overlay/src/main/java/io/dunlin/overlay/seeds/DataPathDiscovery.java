@@ -7,7 +7,7 @@ import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
-import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Wording;

@@ -88,7 +88,7 @@ class HealthyLogTest {
                 }
             }
         }
-        assertThat(lines).contains("INFO io.dunlin.node.peers.MembershipLog node n1: peers joined: n2");
+        assertThat(lines).contains("INFO io.dunlin.node.state.peers.MembershipLog node n1: peers joined: n2");
     }
 
     @Test

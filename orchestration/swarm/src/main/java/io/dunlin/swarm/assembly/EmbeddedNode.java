@@ -6,7 +6,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskRunner;
 import java.io.Closeable;

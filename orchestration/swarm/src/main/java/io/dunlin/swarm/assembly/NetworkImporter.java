@@ -14,7 +14,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

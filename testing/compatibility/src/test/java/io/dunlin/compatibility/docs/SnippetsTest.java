@@ -87,7 +87,7 @@ class SnippetsTest {
 
     @Test
     void anInternalPackageIsRejected() {
-        var page = new Page("bad.md", "```java\nio.dunlin.node.path.OutboundPath path = null;\n```\n");
+        var page = new Page("bad.md", "```java\nio.dunlin.node.packet.path.OutboundPath path = null;\n```\n");
 
         assertThatThrownBy(() -> compile(List.of(page))).hasMessageContaining("bad.md:1 uses only exported packages");
     }

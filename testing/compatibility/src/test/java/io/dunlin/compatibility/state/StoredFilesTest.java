@@ -8,7 +8,7 @@ import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
-import io.dunlin.node.addresses.StoredAddresses;
+import io.dunlin.node.state.addresses.StoredAddresses;
 import io.dunlin.overlay.input.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;

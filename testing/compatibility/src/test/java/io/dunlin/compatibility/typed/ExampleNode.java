@@ -24,7 +24,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.reconcile.JoinPolicy;
-import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import java.io.IOException;

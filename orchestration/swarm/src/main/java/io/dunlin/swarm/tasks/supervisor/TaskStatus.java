@@ -4,7 +4,7 @@ import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskDetails.Health;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.ipam.Address;
-import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.readiness.TaskHealth;
 import io.dunlin.swarm.tasks.TaskReports;

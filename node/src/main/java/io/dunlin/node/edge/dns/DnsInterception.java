@@ -1,0 +1,108 @@
+package io.dunlin.node.edge.dns;
+
+import io.dunlin.lb.dns.NameAnswer;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.IpProtocol;
+import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks the workloads whose DNS queries to external servers the node intercepts. A workload behind a container
+ * engine's resolver gets all its answers from the node. A workload with its own name servers gets only those for overlay
+ * names. Modified under the node's lock, and read by the worker threads.
+ */
+public final class DnsInterception {
+    /** The queries that the node answers. */
+    enum Scope {
+        NONE,
+        OVERLAY_NAMES,
+        ALL
+    }
+
+    private record Key(String network, String endpoint) {
+        Key {
+            network = network.toLowerCase(Locale.ROOT);
+            endpoint = endpoint.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private record Attached(Vni vni, List<IpAddress> addresses, boolean isAnsweredAnywhere) {}
+
+    private final Map<Key, Attached> attached = new HashMap<>();
+
+    /** The endpoints with their own name servers, whether or not they are attached. */
+    private final Set<Key> withOwnServers = new HashSet<>();
+
+    /** The scope of each intercepted address. The map is an immutable snapshot that is replaced on each change. */
+    private volatile AddressMap<Scope> workloads = AddressMap.empty();
+
+    void add(String network, Vni vni, EndpointSpec endpoint, boolean isAnsweredAnywhere) {
+        var key = new Key(network, endpoint.name());
+        var workload = new Attached(vni, endpoint.addresses(), isAnsweredAnywhere);
+        attached.put(key, workload);
+        publish(workload, scope(key, workload));
+    }
+
+    void remove(String network, EndpointSpec endpoint) {
+        Attached workload = attached.remove(new Key(network, endpoint.name()));
+        if (workload != null) {
+            publish(workload, Scope.NONE);
+        }
+    }
+
+    void setOwnServers(String network, String endpoint, boolean hasOwnServers) {
+        var key = new Key(network, endpoint);
+        boolean hasChanged = hasOwnServers ? withOwnServers.add(key) : withOwnServers.remove(key);
+        Attached workload = attached.get(key);
+        if (hasChanged && workload != null) {
+            publish(workload, scope(key, workload));
+        }
+    }
+
+    private Scope scope(Key key, Attached workload) {
+        if (withOwnServers.contains(key)) {
+            return Scope.OVERLAY_NAMES;
+        }
+        return workload.isAnsweredAnywhere() ? Scope.ALL : Scope.NONE;
+    }
+
+    private void publish(Attached workload, Scope scope) {
+        AddressMap.Edit<Scope> edit = workloads.edit();
+        for (IpAddress address : workload.addresses()) {
+            if (scope == Scope.NONE) {
+                edit.remove(workload.vni().value(), address.high(), address.low());
+            } else {
+                edit.put(workload.vni().value(), address.high(), address.low(), scope);
+            }
+        }
+        workloads = edit.commit();
+    }
+
+    /** Returns the scope of interception for a validated packet to an external address. */
+    Scope scopeOf(PacketBatch batch, int index, int vni) {
+        AddressMap<Scope> current = workloads;
+        int transport = batch.transport(index);
+        if (current.size() == 0 || transport == PacketBatch.NO_TRANSPORT) {
+            return Scope.NONE;
+        }
+        int protocol = batch.protocol(index);
+        // TCP and UDP headers have the ports at the same offset.
+        boolean hasPorts = protocol == IpProtocol.UDP || protocol == IpProtocol.TCP;
+        if (!hasPorts || UdpHeader.destinationPort(batch.memory(), transport) != NameAnswer.PORT) {
+            return Scope.NONE;
+        }
+        int ip = batch.start(index);
+        Scope scope = current.get(vni, IpHeader.sourceHigh(batch.memory(), ip), IpHeader.sourceLow(batch.memory(), ip));
+        return scope == null ? Scope.NONE : scope;
+    }
+}

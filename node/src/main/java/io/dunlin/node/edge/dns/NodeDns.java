@@ -1,0 +1,166 @@
+package io.dunlin.node.edge.dns;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.upstream.Forwarder;
+import io.dunlin.lb.dns.upstream.SocketExchange;
+import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NamesConfig;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.background.Agent;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The DNS state that all networks of a node share: the upstream forwarder, and the resolv.conf files that point
+ * workloads to their gateway. Each worker has its own {@link GatewayDns}. Guarded by the node's lock, except for
+ * upstream responses, which arrive on their own threads.
+ */
+public final class NodeDns implements AutoCloseable {
+    private static final PrintableLog LOG = PrintableLog.of(NodeDns.class);
+    private static final Path HOST_FILE = Path.of("/etc/resolv.conf");
+
+    private final Supplier<ServiceDirectory> directory;
+    private final RandomGenerator random;
+    private final Forwarder forwarder;
+    /** Supplies the host's current search domains. */
+    private final Supplier<List<String>> search;
+
+    private final @Nullable NamespaceFiles files;
+    private final WorkloadNetworks workloads = new WorkloadNetworks();
+    private final DnsInterception interception = new DnsInterception();
+
+    /**
+     * The gateway addresses of all networks. These addresses must never be used as upstream DNS servers. The threads
+     * that forward upstream queries also read this map.
+     */
+    private final Map<Vni, List<IpAddress>> gateways = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the node's shared DNS state.
+     *
+     * @param directory supplies the current service directory, which holds the DNS records
+     * @param random a thread-safe, unpredictable random source
+     * @param nanoClock a monotonic clock
+     */
+    public NodeDns(
+            NodeConfig node,
+            Supplier<ServiceDirectory> directory,
+            RandomGenerator random,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        this.directory = directory;
+        this.random = random;
+        NamesConfig config = node.names();
+        UpstreamConfig configured = config.upstream();
+        Supplier<UpstreamConfig> upstream;
+        if (configured == null) {
+            var host = new HostResolvConf(HOST_FILE, node.name());
+            upstream = host::upstream;
+            search = host::search;
+        } else {
+            upstream = () -> configured;
+            search = List::of;
+            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), configured.servers());
+        }
+        this.forwarder = new Forwarder(
+                upstream.get(),
+                new Upstreams(upstream, this::isOwnGateway, new SocketExchange(random, nanoClock), random, nanoClock),
+                search);
+        Path root = config.namespaceFiles();
+        this.files = root == null
+                ? null
+                : new NamespaceFiles(
+                        new NamespaceResolvConf(root, node.name()),
+                        errors,
+                        Agent.thread("dunlin-resolv-conf-" + node.name()));
+        if (files != null) {
+            files.setAsideAbandoned();
+        }
+    }
+
+    private boolean isOwnGateway(IpAddress address) {
+        return gateways.values().stream().anyMatch(ofNetwork -> ofNetwork.contains(address));
+    }
+
+    /**
+     * Creates the DNS server of one worker.
+     *
+     * @param counters the worker's counters
+     * @param deferred receives asynchronous responses; see {@link GatewayDns}
+     */
+    public GatewayDns forWorker(Counters counters, Consumer<GatewayDns.DeferredResponse> deferred) {
+        return new GatewayDns(directory, workloads, interception, forwarder, random, counters, deferred);
+    }
+
+    /** Registers a network and the gateway addresses at which the node serves DNS. */
+    public void opened(Vni network, List<IpAddress> gatewaysOfNetwork) {
+        gateways.put(network, List.copyOf(gatewaysOfNetwork));
+    }
+
+    public void closed(Vni network) {
+        gateways.remove(network);
+    }
+
+    /**
+     * Registers an attached endpoint, and points the resolv.conf of its namespace to the gateways.
+     *
+     * @param interceptsDns whether the endpoint's queries to other servers are intercepted
+     * @param reachable the gateways that the endpoint can reach
+     */
+    public void attached(
+            Vni vni, NetworkSpec network, EndpointSpec endpoint, boolean interceptsDns, List<IpAddress> reachable) {
+        workloads.attached(vni, endpoint);
+        interception.add(network.name(), vni, endpoint, interceptsDns);
+        if (files != null) {
+            files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());
+        }
+    }
+
+    /** Hides the names of an attached endpoint's network from its workload, until the endpoint is detached. */
+    public void isolate(Vni vni, EndpointSpec endpoint) {
+        workloads.isolate(vni, endpoint);
+    }
+
+    /** Returns whether the workload with the given address is attached to further networks. Thread-safe. */
+    public boolean hasOtherNetworks(Vni vni, IpAddress address) {
+        return !workloads.otherNetworks(vni, address).isEmpty();
+    }
+
+    /** Records whether an endpoint, which need not be attached, sends external queries to name servers of its own. */
+    public void setOwnServers(NetworkSpec network, String endpoint, boolean hasOwnServers) {
+        interception.setOwnServers(network.name(), endpoint, hasOwnServers);
+    }
+
+    public void detached(Vni vni, NetworkSpec network, EndpointSpec endpoint) {
+        workloads.detached(vni, endpoint);
+        interception.remove(network.name(), endpoint);
+        if (files != null) {
+            files.detached(vni, endpoint);
+        }
+    }
+
+    /** Cancels the pending upstream DNS queries. Workers that are still running are notified of the cancellation. */
+    @Override
+    public void close() {
+        forwarder.close();
+        if (files != null) {
+            files.close();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.dunlin.node.edge.gateway;
+
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.TcpRequest;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.wire.Fragmenter;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpPacket;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The egress gateway of one network. It acts as a transparent proxy for all hosts outside the overlay. It responds to a
+ * workload on behalf of an external host only after reaching that host through {@link HostSockets}.
+ * <pre>
+ * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketHost ── TcpRelay ──┬── the host's sockets ── outside
+ *                                                      └─ UdpFlow, Pings ──────────┘
+ * </pre>
+ */
+public final class NetworkGateway {
+    private static final int SCOPE = 0;
+
+    private final EgressPolicy policy;
+    private final HostSockets sockets;
+    private final BufferBudget budget;
+    private final Pings pings;
+    private final MemoryDevice queue;
+    private final Fragmenter fragmenter;
+    private final SocketHost host;
+    private final GatewayDevice device;
+
+    /**
+     * The endpoints that may use the gateway, keyed by IP address. The map is an immutable snapshot that is replaced on
+     * each change.
+     */
+    private volatile AddressMap<GatewayClient> clients = AddressMap.empty();
+
+    NetworkGateway(
+            String network,
+            int mtu,
+            EgressPolicy policy,
+            HostSockets sockets,
+            BufferBudget budget,
+            Pings pings,
+            LongSupplier nanoClock,
+            RandomGenerator random) {
+        this.policy = policy;
+        this.sockets = sockets;
+        this.budget = budget;
+        this.pings = pings;
+        this.queue = new MemoryDevice("gateway of " + network, mtu);
+        this.fragmenter = new Fragmenter(mtu, random.nextInt());
+        this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random, budget);
+        this.device = new GatewayDevice(queue, this, policy);
+        var _ = host.withTcp(tcp -> {
+            tcp.standIn(this::onConnectionRequest);
+            return true;
+        });
+    }
+
+    /**
+     * Returns the gateway's packet device, which accepts egress packets and returns the replies. Closing the device
+     * stops the gateway.
+     */
+    public PacketDevice device() {
+        return device;
+    }
+
+    /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
+    public void admit(List<IpAddress> addresses) {
+        var gatewayClient = new GatewayClient();
+        AddressMap.Edit<GatewayClient> edit = clients.edit();
+        addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), gatewayClient));
+        clients = edit.commit();
+    }
+
+    /** Removes an endpoint and closes its connections and flows. The caller must hold the node's lock. */
+    public void remove(List<IpAddress> addresses) {
+        AddressMap.Edit<GatewayClient> edit = clients.edit();
+        for (IpAddress address : addresses) {
+            GatewayClient gatewayClient = edit.get(SCOPE, address.high(), address.low());
+            if (gatewayClient != null) {
+                edit.remove(SCOPE, address.high(), address.low());
+                sockets.execute(gatewayClient::detach);
+            }
+        }
+        clients = edit.commit();
+    }
+
+    /** Returns the endpoint with the given address, or null if it may not use the gateway. */
+    @Nullable
+    GatewayClient gatewayClient(long high, long low) {
+        return clients.get(SCOPE, high, low);
+    }
+
+    /** Handles a workload's TCP connection request (SYN). Called on a worker thread. */
+    private void onConnectionRequest(TcpRequest request) {
+        IpAddress client = request.client();
+        IpAddress target = request.target();
+        GatewayClient gatewayClient = gatewayClient(client.high(), client.low());
+        if (gatewayClient == null
+                || !policy.allows(target.high(), target.low(), request.targetPort())
+                || !gatewayClient.tryAcquireConnection()) {
+            request.refuse();
+        } else if (!budget.tryReserve(TcpRelay.CONNECTING_MEMORY)) {
+            gatewayClient.releaseConnection();
+            request.refuse();
+        } else {
+            sockets.execute(new TcpRelay(sockets, host, budget, gatewayClient, request, this::sendToWorkload)::connect);
+        }
+    }
+
+    /** Queues a workload's datagram. Returns false if the queue is full. */
+    boolean send(GatewayClient gatewayClient, Flow flow, byte[] data) {
+        return sockets.execute(
+                data.length, () -> UdpFlow.send(sockets, budget, gatewayClient, flow, data, this::sendToWorkload));
+    }
+
+    /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
+    boolean ping(GatewayClient gatewayClient, IpAddress workload, IpAddress host, byte[] request) {
+        return sockets.execute(
+                request.length, () -> pings.forward(gatewayClient, workload, host, request, this::sendToWorkload));
+    }
+
+    /**
+     * Sends a packet to a workload, fragmenting it if it exceeds the network's MTU. The packet is dropped if the queue
+     * is full.
+     */
+    void sendToWorkload(IpPacket packet) {
+        if (!host.isClosed()) {
+            fragmenter.cut(packet, queue::write);
+        }
+    }
+}

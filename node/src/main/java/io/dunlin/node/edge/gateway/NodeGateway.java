@@ -1,0 +1,66 @@
+package io.dunlin.node.edge.gateway;
+
+import io.dunlin.node.GatewayRules;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Holds the state shared by all of a node's egress gateways: the egress rules and the ping threads. Guarded by the
+ * node's lock.
+ */
+public final class NodeGateway {
+    private final EgressPolicy policy;
+    private final Pings pings;
+    private final LongSupplier nanoClock;
+    private final RandomGenerator random;
+
+    /**
+     * Creates the shared state, without opening any socket.
+     *
+     * @param rules the egress rules, including all blocked ports
+     * @param isClusterPort tests for additional ports to block, which change as nodes join. Called by the workers
+     * @param echo forwards the workloads' echo requests
+     * @param nanoClock a monotonic clock
+     * @param random an unpredictable random source
+     */
+    public NodeGateway(
+            GatewayRules rules, IntPredicate isClusterPort, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
+        this.policy = new EgressPolicy(rules, nanoClock);
+        policy.closePorts(isClusterPort);
+        this.pings = new Pings(echo);
+        this.nanoClock = nanoClock;
+        this.random = random;
+    }
+
+    /** Registers an overlay network of the node, and blocks egress to its subnets through all gateways. */
+    public void opened(Vni network, List<Cidr> subnets) {
+        policy.opened(network, subnets);
+    }
+
+    /** Returns whether an address is in a subnet of one of the node's networks. The caller need not hold the lock. */
+    public boolean isOverlay(IpAddress address) {
+        return policy.isOverlay(address.high(), address.low());
+    }
+
+    public void closed(Vni network) {
+        policy.closed(network);
+    }
+
+    /**
+     * Creates the egress gateway of a network.
+     *
+     * @param mtu the network's MTU
+     * @param sockets the event loop for host sockets, shared by all gateways
+     * @param budget the memory limit for all connections of the node
+     */
+    public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
+        return new NetworkGateway(network, mtu, policy, sockets, budget, pings, nanoClock, random);
+    }
+}

@@ -1,0 +1,269 @@
+package io.dunlin.node.edge.gateway;
+
+import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.Evictions;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpRequest;
+import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.vxlan.wire.IpPacket;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proxies a workload's TCP connection to an external host. It first connects a kernel socket to the target, and only
+ * then accepts the workload's connection in the user-space stack. Data, half-closes, resets and backpressure are
+ * propagated in both directions. Confined to the {@link HostSockets} thread.
+ */
+final class TcpRelay implements EventLoop.Handler {
+    /**
+     * The heap usage of a relay that is still connecting, in bytes, including its socket channel and connection
+     * request. Once the external host accepts the connection, the memory is charged to the TCP connection instead.
+     */
+    static final int CONNECTING_MEMORY = 1500;
+
+    private final HostSockets sockets;
+    private final SocketHost host;
+    private final BufferBudget budget;
+    private final GatewayClient client;
+    private final Flow flow;
+    private final Consumer<IpPacket> toWorkload;
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /** The workload's pending connection request, or null once it has been handled. */
+    private @Nullable TcpRequest request;
+
+    private @Nullable SocketChannel externalChannel;
+    private @Nullable SelectionKey key;
+
+    /** The TCP connection to the workload, or null until the external host has accepted the outgoing connection. */
+    private volatile @Nullable TcpConnection workloadConnection;
+
+    /** Copies data between the two connections. Null until the external host has accepted the outgoing connection. */
+    private volatile @Nullable SocketRelay relay;
+
+    private boolean isClosed;
+
+    /**
+     * Creates a relay for a workload that has already {@linkplain GatewayClient#tryAcquireConnection reserved a
+     * connection}.
+     *
+     * @param host the user-space socket stack that received the connection request
+     * @param budget the memory budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases the
+     *     reservation
+     */
+    TcpRelay(
+            HostSockets sockets,
+            SocketHost host,
+            BufferBudget budget,
+            GatewayClient client,
+            TcpRequest request,
+            Consumer<IpPacket> toWorkload) {
+        this.sockets = sockets;
+        this.host = host;
+        this.budget = budget;
+        this.client = client;
+        this.flow = new Flow(request.client(), request.clientPort(), request.target(), request.targetPort());
+        this.request = request;
+        this.toWorkload = toWorkload;
+    }
+
+    /** Starts a non-blocking connect to the external host. */
+    void connect() {
+        client.relays().add(this);
+        if (client.isDetached()) {
+            end();
+            return;
+        }
+        try {
+            SocketChannel channel = SocketChannel.open();
+            externalChannel = channel;
+            channel.setOption(
+                    // Disable Nagle's algorithm: the original sender has already decided when to flush.
+                    StandardSocketOptions.TCP_NODELAY, true);
+            channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+            key = sockets.register(channel, SelectionKey.OP_CONNECT, this);
+            if (channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()))) {
+                established();
+            }
+            // a RuntimeException means that the host does not support this IP version
+        } catch (IOException | RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    @Override
+    public void ready() {
+        SocketChannel channel = externalChannel;
+        SocketRelay currentRelay = relay;
+        if (currentRelay != null || channel == null) {
+            if (currentRelay != null) {
+                currentRelay.ready();
+            }
+            relay();
+            return;
+        }
+        try {
+            if (channel.finishConnect()) {
+                established();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /**
+     * Reports a failed connection attempt to the workload. "Connection refused" is reported as a TCP reset, a timeout
+     * is not reported, and any other error is reported as ICMP "host unreachable".
+     */
+    private void fail(Exception reason) {
+        TcpRequest pending = request;
+        if (pending == null) {
+            end();
+            return;
+        }
+        boolean isConnectionRefused = reason instanceof ConnectException;
+        boolean isTimeout =
+                isConnectionRefused && String.valueOf(reason.getMessage()).contains("timed out");
+        if (isConnectionRefused && !isTimeout) {
+            host.withTcp(_ -> {
+                pending.refuse();
+                return true;
+            });
+        } else if (!isTimeout) {
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.TCP, pending.sequence()));
+        }
+        end();
+    }
+
+    private void established() {
+        TcpRequest pending = request;
+        request = null;
+        if (pending != null) {
+            budget.release(CONNECTING_MEMORY);
+        }
+        SocketChannel channel = externalChannel;
+        if (pending != null && channel != null) {
+            workloadConnection = host.withTcp(_ -> accept(pending)).orElse(null);
+            relay = new SocketRelay(host, channel);
+        }
+        if (workloadConnection == null) {
+            end();
+        } else {
+            relay();
+        }
+    }
+
+    private Optional<TcpConnection> accept(TcpRequest pending) {
+        TcpConnection accepted = pending.accept(this::onWorkloadChanged);
+        if (accepted != null) {
+            accepted.immediate(true);
+            accepted.keepAlive(SocketRelay.SILENCE);
+            accepted.allowEviction(() -> Evictions.report(sockets, "gateway"));
+        }
+        return Optional.ofNullable(accepted);
+    }
+
+    /**
+     * Handles a state change of the workload's connection. Called on any thread with the stack's lock held; does not
+     * block.
+     */
+    private void onWorkloadChanged() {
+        SocketRelay currentRelay = relay;
+        TcpConnection workload = workloadConnection;
+        if (currentRelay == null || workload == null || currentRelay.isConcerned(workload)) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            sockets.execute(this::relay);
+        }
+    }
+
+    private void relay() {
+        isScheduled.set(false); // Clear the flag first, so that any later state change schedules this method again.
+        TcpConnection workload = workloadConnection;
+        SocketChannel channel = externalChannel;
+        SocketRelay currentRelay = relay;
+        if (isClosed || workload == null || channel == null || currentRelay == null) {
+            return;
+        }
+        try {
+            boolean hasMore = currentRelay.carry(workload, sockets.buffer());
+            if (currentRelay.isOver()) {
+                channel.close(); // both directions are finished; only the workload's final ACK is still outstanding
+                finishIfClosed(workload);
+            } else if (key != null) {
+                key.interestOps(currentRelay.operations());
+            }
+            if (hasMore) {
+                schedule();
+            }
+        } catch (IOException e) {
+            end(); // An I/O error on either connection resets both.
+        }
+    }
+
+    private void finishIfClosed(TcpConnection workload) {
+        boolean isClosed = host.withTcp(_ -> {
+            if (workload.state() == TcpState.TIME_WAIT) {
+                // Skip TIME_WAIT without sending anything. The workload is a single hop away, so no delayed segments
+                // can arrive.
+                workload.abort();
+            }
+            return workload.state() == TcpState.CLOSED;
+        });
+        if (isClosed) {
+            end();
+        }
+    }
+
+    @Override
+    public void sweep(long nowNanos) {
+        // There is no idle timeout, because both connections use TCP keepalive.
+    }
+
+    /** Closes both connections immediately. A connection that is still open is reset. */
+    @Override
+    public void end() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        client.relays().remove(this);
+        client.releaseConnection();
+        host.withTcp(_ -> {
+            if (request != null) {
+                request.ignore();
+                request = null;
+                budget.release(CONNECTING_MEMORY);
+            }
+            if (workloadConnection != null) {
+                workloadConnection.onChange(() -> {});
+                workloadConnection.abort();
+            }
+            return true;
+        });
+        try (SocketChannel channel = externalChannel) {
+            if (channel != null && channel.isOpen()) {
+                channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+            }
+        } catch (IOException e) {
+            // Ignored: the socket is closed even if this call fails.
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.dunlin.node.edge.gateway;
+
+import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.wire.IpPacket;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.SocketOption;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
+ * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
+ */
+final class UdpFlow implements EventLoop.Handler {
+    // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
+    // nf_conntrack_udp_timeout_stream once a reply has been seen.
+    private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
+    private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
+
+    /** The maximum number of datagrams to forward before yielding to other sockets. */
+    private static final int MAX_BURST = 64;
+
+    /**
+     * The length and checksum fields of the UDP header quoted in an ICMP error, packed into one 32-bit word. The length
+     * is 8 and the checksum is zero.
+     */
+    private static final int LENGTH_IN_QUOTE = 8 << 16;
+
+    /** The heap usage of a flow including its channel, in bytes. */
+    private static final int MEMORY = 1024;
+
+    private final HostSockets sockets;
+    private final BufferBudget budget;
+    private final GatewayClient client;
+    private final Flow flow;
+    private final Consumer<IpPacket> toWorkload;
+    private final DatagramChannel channel;
+    private boolean hasReply;
+    private long lastUsed;
+
+    private UdpFlow(
+            HostSockets sockets,
+            BufferBudget budget,
+            GatewayClient client,
+            Flow flow,
+            Consumer<IpPacket> toWorkload,
+            DatagramChannel channel) {
+        this.sockets = sockets;
+        this.budget = budget;
+        this.client = client;
+        this.flow = flow;
+        this.toWorkload = toWorkload;
+        this.channel = channel;
+    }
+
+    /** Sends a datagram from the flow's host socket, which is opened on first use. */
+    static void send(
+            HostSockets sockets,
+            BufferBudget budget,
+            GatewayClient client,
+            Flow flow,
+            byte[] data,
+            Consumer<IpPacket> toWorkload) {
+        if (client.isDetached()) {
+            return;
+        }
+        UdpFlow known = client.flows().get(flow);
+        try {
+            (known == null ? open(sockets, budget, client, flow, toWorkload) : known).send(data);
+            // a RuntimeException means that the host does not support this IP version
+        } catch (IOException | RuntimeException e) {
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+        }
+    }
+
+    private static UdpFlow open(
+            HostSockets sockets, BufferBudget budget, GatewayClient client, Flow flow, Consumer<IpPacket> toWorkload)
+            throws IOException {
+        if (client.flows().size() >= GatewayClient.MAX_FLOWS) {
+            client.flows().values().iterator().next().end();
+        }
+        DatagramChannel channel = DatagramChannel.open(
+                flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        try {
+            var opened = new UdpFlow(sockets, budget, client, flow, toWorkload, channel);
+            allowFragmentation(channel);
+            var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
+            var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
+            if (!budget.tryReserveFlow(MEMORY)) {
+                throw new IOException("cannot open another UDP flow: memory limit reached");
+            }
+            client.flows().put(flow, opened);
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /**
+     * The path MTU may be below the overlay MTU, and the workload would never see the ICMP error that it needs for path
+     * MTU discovery. The option is found by name, because Java 17 lacks it.
+     */
+    @SuppressWarnings("unchecked") // IP_DONTFRAGMENT is a SocketOption<Boolean>
+    private static void allowFragmentation(DatagramChannel channel) throws IOException {
+        for (SocketOption<?> option : channel.supportedOptions()) {
+            if (option.name().equals("IP_DONTFRAGMENT")) {
+                channel.setOption((SocketOption<Boolean>) option, false);
+            }
+        }
+    }
+
+    private void send(byte[] data) throws IOException {
+        lastUsed = sockets.now();
+        try {
+            var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
+        } catch (PortUnreachableException e) {
+            sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
+        }
+    }
+
+    @Override
+    public void ready() {
+        byte[] buffer = sockets.buffer();
+        if (!channel.isOpen()) {
+            return; // The channel was closed earlier in this iteration of the event loop.
+        }
+        try {
+            for (int i = 0; i < MAX_BURST; i++) {
+                ByteBuffer into = ByteBuffer.wrap(buffer);
+                if (channel.receive(into) == null) {
+                    return;
+                }
+                hasReply = true;
+                lastUsed = sockets.now();
+                toWorkload.accept(IpPacket.udp(
+                        flow.target(),
+                        flow.targetPort(),
+                        flow.client(),
+                        flow.clientPort(),
+                        Arrays.copyOf(buffer, into.position())));
+            }
+        } catch (PortUnreachableException e) {
+            sendPortUnreachable();
+        } catch (IOException e) {
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+        }
+    }
+
+    private void sendPortUnreachable() {
+        toWorkload.accept(Unreachable.PORT.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+    }
+
+    @Override
+    public void sweep(long nowNanos) {
+        if (nowNanos - lastUsed > (hasReply ? REPLIED_TIMEOUT : UNREPLIED_TIMEOUT)) {
+            end();
+        }
+    }
+
+    @Override
+    public void end() {
+        if (client.flows().remove(flow, this)) {
+            budget.release(MEMORY);
+        }
+        try {
+            channel.close();
+        } catch (IOException e) {
+            // Ignored: the socket is unusable even if closing it fails.
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.dunlin.node.edge.host;
+
+import io.dunlin.node.background.ErrorLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/**
+ * A thread that serves host sockets, tasks and timers, none of which may block. {@link HostSockets} has its own thread
+ * and runs on every platform. On Linux, published TCP ports use a loop that is part of a data-path worker instead.
+ */
+public interface EventLoop extends AutoCloseable {
+    /** The size of {@link #buffer}: the maximum number of bytes to read or write at once. */
+    int BUFFER_SIZE = 1 << 17;
+
+    /** The handler of a registered socket. All methods are called on the event loop's thread. */
+    interface Handler {
+        /** Called when the socket may be ready for one of its registered I/O operations. */
+        void ready();
+
+        /** Called periodically by {@link HostSockets}, so that the handler can expire idle state. */
+        default void sweep(long nowNanos) {}
+
+        /** Closes the socket immediately. */
+        void end();
+    }
+
+    /** Submits a task. Thread-safe. The queue is unbounded, so the caller must limit its pending tasks. */
+    void execute(Runnable task);
+
+    /**
+     * Runs a task on the event loop and waits for its result. Once the loop is closed, the task runs on the calling
+     * thread. Must not be called on the event loop's thread.
+     */
+    <T> T call(Callable<T> task) throws IOException;
+
+    /** Schedules a task to run after a delay. Must be called on the event loop's thread. */
+    void schedule(Duration time, Runnable task);
+
+    /** Opens a listening TCP socket, and starts watching it for connections. Must be called on the event loop's thread. */
+    ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException;
+
+    /**
+     * Returns whether a thread that has a short response for a {@link ClientSocket} should write it itself, instead of
+     * submitting a task. Thread-safe.
+     */
+    boolean prefersInlineWrites();
+
+    /** Returns a shared scratch buffer, which is valid only until the current handler or task returns. */
+    byte[] buffer();
+
+    /** Returns the log in which socket handlers record failures. */
+    ErrorLog errors();
+
+    /** Closes all sockets, and waits until the loop has stopped. */
+    @Override
+    void close();
+}

@@ -1,0 +1,344 @@
+package io.dunlin.node.edge.host;
+
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The portable event loop for the host's sockets. Its own thread multiplexes all sockets and the tasks that other
+ * threads submit. It never blocks on a single connection, so an idle connection costs only its socket and a few fields.
+ */
+public final class HostSockets implements EventLoop, Runnable {
+    /** The interval between sweeps for idle flows, in nanoseconds. */
+    private static final long SWEEP_INTERVAL = Duration.ofSeconds(5).toNanos();
+
+    private static final long ADDRESS_CACHE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
+    private static final int MAX_QUEUED_BYTES = 4 << 20;
+
+    /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
+    private static final int DATAGRAM_OVERHEAD = 64;
+
+    private final Selector selector;
+    private final LongSupplier nanoClock;
+    private final ErrorLog errors;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isWakeupPending = new AtomicBoolean();
+    private final AtomicInteger queuedBytes = new AtomicInteger();
+    private volatile boolean isClosed;
+    private volatile boolean isAsleep;
+
+    /** The event loop's thread, or null before it has been started. */
+    private volatile @Nullable Thread thread;
+
+    /** The poller for non-JDK sockets, or null until it is needed. Written by the event loop's thread. */
+    private volatile @Nullable DescriptorWatch descriptors;
+
+    // Confined to the event loop's thread.
+    private final byte[] buffer = new byte[BUFFER_SIZE];
+    private final Queue<TimerTask> timers = new PriorityQueue<>(Comparator.comparingLong(TimerTask::nanos));
+
+    private List<InetAddress> addresses = List.of();
+    private long addressesRead;
+    private long nextSweepNanos;
+
+    private record TimerTask(long nanos, Runnable task) {}
+
+    /**
+     * Runs code in the node's own network namespace. Threads that the code starts, and their sockets, inherit that
+     * namespace.
+     */
+    @FunctionalInterface
+    public interface NamespaceRunner {
+        /** Runs code in the namespace of the calling thread. */
+        NamespaceRunner CURRENT = new NamespaceRunner() {
+            @Override
+            public <T> T call(Callable<T> code) throws IOException {
+                return NetworkNamespace.current().call(code);
+            }
+        };
+
+        <T> T call(Callable<T> code) throws IOException;
+    }
+
+    /**
+     * Creates an event loop without starting its thread.
+     *
+     * @param nanoClock a monotonic clock with an arbitrary origin
+     */
+    public HostSockets(LongSupplier nanoClock, ErrorLog errors) throws IOException {
+        this.selector = Selector.open();
+        this.nanoClock = nanoClock;
+        this.errors = errors;
+    }
+
+    /** Creates an event loop and starts its thread. */
+    public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
+            throws IOException {
+        var sockets = new HostSockets(nanoClock, errors);
+        var thread = Thread.ofPlatform().name("dunlin-host-" + node).daemon().unstarted(sockets);
+        sockets.thread = thread;
+        return namespace.call(() -> {
+            thread.start(); // The new thread inherits the node's network namespace, so its sockets are opened there.
+            return sockets;
+        });
+    }
+
+    @Override
+    public ErrorLog errors() {
+        return errors;
+    }
+
+    /** Returns whether the event loop is blocked, because an inline write then avoids waking it. */
+    @Override
+    public boolean prefersInlineWrites() {
+        return isAsleep;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (!Thread.currentThread().equals(thread) && isWakeupPending.compareAndSet(false, true)) {
+            selector.wakeup();
+        }
+    }
+
+    /**
+     * Submits a task that processes a datagram. The datagram's size counts toward the queue's byte limit until the task
+     * runs. Thread-safe.
+     *
+     * @return false if too many bytes are already queued
+     */
+    public boolean execute(int bytes, Runnable task) {
+        int cost = bytes + DATAGRAM_OVERHEAD;
+        if (queuedBytes.addAndGet(cost) > MAX_QUEUED_BYTES) {
+            queuedBytes.addAndGet(-cost);
+            return false;
+        }
+        execute(() -> {
+            queuedBytes.addAndGet(-cost);
+            task.run();
+        });
+        return true;
+    }
+
+    @Override
+    public <T> T call(Callable<T> task) throws IOException {
+        var future = new FutureTask<>(task);
+        execute(future);
+        if (isClosed) {
+            close(); // The event loop's thread may have exited before it saw the task.
+            runTasks();
+        }
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            switch (e.getCause()) {
+                case IOException failure -> throw failure;
+                case RuntimeException failure -> throw failure;
+                case null, default -> throw new IllegalStateException(e);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the node is shutting down", e);
+        }
+    }
+
+    @Override
+    public void schedule(Duration time, Runnable task) {
+        timers.add(new TimerTask(now() + time.toNanos(), task));
+    }
+
+    @Override
+    public ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException {
+        return new ChannelListener(this, address, backlog, handler);
+    }
+
+    /** Registers a channel. Must be called on the event loop's thread. */
+    public SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
+        channel.configureBlocking(false);
+        return channel.register(selector, operations, handler);
+    }
+
+    /**
+     * Registers a native socket that has no JDK channel. The socket is polled until it is {@linkplain #release
+     * released}. Must be called on the event loop's thread.
+     */
+    public void register(Pollable socket, Handler handler) throws IOException {
+        DescriptorWatch watch = descriptors;
+        if (watch == null) {
+            watch = DescriptorWatch.start(this, errors);
+            descriptors = watch;
+        }
+        watch.add(socket, handler);
+    }
+
+    /**
+     * Unregisters a native socket that has no JDK channel, and then closes it. Must be called on the event loop's
+     * thread.
+     */
+    public void release(Pollable socket, Runnable close) {
+        DescriptorWatch watch = descriptors;
+        if (watch != null) {
+            watch.remove(socket, close);
+        }
+    }
+
+    @Override
+    public byte[] buffer() {
+        return buffer;
+    }
+
+    /** Returns the addresses of this host, cached for at most a second. Must be called on the event loop's thread. */
+    public List<InetAddress> addresses() throws SocketException {
+        if (addresses.isEmpty() || now() - addressesRead > ADDRESS_CACHE_NANOS) {
+            addresses = NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .distinct()
+                    .toList();
+            addressesRead = now();
+        }
+        return addresses;
+    }
+
+    public long now() {
+        return nanoClock.getAsLong();
+    }
+
+    @Override
+    public void run() {
+        nextSweepNanos = now() + SWEEP_INTERVAL;
+        RestartingLoop.of(this::serve, "host sockets", errors).run();
+        handlers().forEach(handler -> runSafely(handler::end));
+        runTasks();
+        DescriptorWatch watch = descriptors;
+        if (watch != null) {
+            watch.close();
+        }
+        try {
+            selector.close();
+        } catch (IOException e) {
+            errors.record("host sockets", e);
+        }
+    }
+
+    private synchronized void runTasks() {
+        for (int i = tasks.size(); i > 0; i--) { // Tasks that are submitted during this loop run after the next select.
+            Runnable task = tasks.poll();
+            if (task != null) {
+                runSafely(task);
+            }
+        }
+    }
+
+    private void serve() {
+        while (!isClosed) {
+            try {
+                select();
+            } catch (IOException e) {
+                errors.record("host sockets", e);
+            }
+            isAsleep = false;
+            // Clear the flag first, so that any task submitted later wakes the selector again.
+            isWakeupPending.set(false);
+            runTasks();
+            while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
+                runSafely(timers.remove().task());
+            }
+            if (nextSweepNanos - now() <= 0) {
+                sweep();
+            }
+        }
+    }
+
+    private void select() throws IOException {
+        if (tasks.isEmpty()) {
+            isAsleep = true;
+            long now = now();
+            long wait = Math.min(
+                    nextSweepNanos - now,
+                    timers.isEmpty() ? Long.MAX_VALUE : timers.element().nanos() - now);
+            selector.select(this::ready, Math.max(1, TimeUnit.NANOSECONDS.toMillis(wait)));
+        } else {
+            selector.selectNow(this::ready);
+        }
+    }
+
+    private void ready(SelectionKey key) {
+        isAsleep = false;
+        runSafely(((Handler) key.attachment())::ready);
+    }
+
+    private void sweep() {
+        long now = now();
+        nextSweepNanos = now + SWEEP_INTERVAL;
+        handlers().forEach(handler -> runSafely(() -> handler.sweep(now)));
+    }
+
+    private List<Handler> handlers() {
+        DescriptorWatch watch = descriptors;
+        return Stream.concat(
+                        selector.keys().stream().filter(SelectionKey::isValid).map(key -> (Handler) key.attachment()),
+                        watch == null ? Stream.empty() : watch.handlers().stream())
+                .toList();
+    }
+
+    /** Runs a task and logs any failure, so that one connection cannot break the others. */
+    private void runSafely(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            errors.record("host sockets", e);
+        }
+    }
+
+    /** Closes all sockets and waits for the event loop to exit. */
+    @Override
+    public void close() {
+        isClosed = true;
+        selector.wakeup();
+        Thread running = thread;
+        boolean isInterrupted = false;
+        boolean hasExited = false;
+        while (running != null && !hasExited) {
+            try {
+                running.join();
+                DescriptorWatch watch = descriptors;
+                if (watch != null) {
+                    watch.join();
+                }
+                hasExited = true;
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.dunlin.node.edge.host;
+
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.tcp.sockets.RelayedSocket;
+import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SelectionKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Linux implementations of {@link ListeningSocket} and {@link ClientSocket}, and the table of their handlers.
+ * Confined to the thread of the event loop that owns it.
+ */
+public final class NativeSockets {
+    private static final int CLOSED = -1;
+
+    private final TcpDescriptors descriptors;
+    private final ErrorLog errors;
+
+    /** The handlers, indexed by file descriptor. The kernel assigns the lowest free number, so the table is dense. */
+    private EventLoop.@Nullable Handler[] handlers = new EventLoop.Handler[0];
+
+    public NativeSockets(TcpDescriptors descriptors, ErrorLog errors) {
+        this.descriptors = descriptors;
+        this.errors = errors;
+    }
+
+    /** Implements {@link EventLoop#listen}. */
+    public ListeningSocket listen(InetSocketAddress address, int backlog, EventLoop.Handler handler)
+            throws IOException {
+        var listener = new Listener(descriptors.listen(address, backlog), handler);
+        try {
+            listener.setAccepting(true);
+            return listener;
+        } catch (IOException | RuntimeException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    /** Returns the handler of a descriptor that has been watched, or null if its socket has been closed. */
+    public EventLoop.@Nullable Handler handlerOf(int descriptor) {
+        return handlers[descriptor];
+    }
+
+    /** Returns a snapshot of the handlers of all open sockets. */
+    public List<EventLoop.Handler> handlers() {
+        return Arrays.stream(handlers).filter(Objects::nonNull).toList();
+    }
+
+    /** Owns a descriptor, and never uses its number after closing it, because the kernel reuses the number. */
+    private class Socket implements Closeable {
+        private int descriptor;
+        private int watched;
+
+        Socket(int descriptor) {
+            this.descriptor = descriptor;
+        }
+
+        final int descriptor() throws ClosedChannelException {
+            if (isClosed()) {
+                throw new ClosedChannelException();
+            }
+            return descriptor;
+        }
+
+        final boolean isClosed() {
+            return descriptor == CLOSED;
+        }
+
+        final void register(int operations, EventLoop.Handler handler) throws IOException {
+            int open = descriptor();
+            if (open >= handlers.length) {
+                handlers = Arrays.copyOf(handlers, 2 * (open + 1));
+            }
+            handlers[open] = handler;
+            descriptors.watch(open, watched, operations);
+            watched = operations;
+        }
+
+        /** Removes the handler, and returns the descriptor for the caller to close. */
+        final int release() {
+            int released = descriptor;
+            descriptor = CLOSED;
+            if (released < handlers.length) {
+                handlers[released] = null;
+            }
+            return released;
+        }
+
+        @Override
+        public final void close() {
+            if (!isClosed()) {
+                descriptors.close(release());
+            }
+        }
+    }
+
+    private final class Listener extends Socket implements ListeningSocket {
+        private final EventLoop.Handler handler;
+
+        Listener(int descriptor, EventLoop.Handler handler) {
+            super(descriptor);
+            this.handler = handler;
+        }
+
+        @Override
+        public int port() throws IOException {
+            return descriptors.localAddress(descriptor()).getPort();
+        }
+
+        @Override
+        public @Nullable ClientSocket accept() throws IOException {
+            TcpDescriptors.Accepted accepted = descriptors.accept(descriptor());
+            return accepted == null ? null : new Client(accepted.socket(), accepted.peer());
+        }
+
+        @Override
+        public void setAccepting(boolean isAccepting) throws IOException {
+            register(isAccepting ? SelectionKey.OP_ACCEPT : 0, handler);
+        }
+    }
+
+    private final class Client extends Socket implements ClientSocket, RelayedSocket {
+        private final InetSocketAddress peer;
+
+        Client(int descriptor, InetSocketAddress peer) {
+            super(descriptor);
+            this.peer = peer;
+        }
+
+        @Override
+        public InetSocketAddress remoteAddress() {
+            return peer;
+        }
+
+        @Override
+        public InetSocketAddress localAddress() throws IOException {
+            return descriptors.localAddress(descriptor());
+        }
+
+        @Override
+        public RelayedSocket stream() {
+            return this;
+        }
+
+        @Override
+        public void watch(int operations, EventLoop.Handler handler) throws IOException {
+            register(operations, handler);
+        }
+
+        @Override
+        public int read(byte[] into, int bytes) throws IOException {
+            return descriptors.read(descriptor(), into, bytes);
+        }
+
+        @Override
+        public int write(byte[] from, int bytes) throws IOException {
+            return descriptors.write(descriptor(), from, bytes);
+        }
+
+        @Override
+        public void shutdownOutput() throws IOException {
+            descriptors.shutdownOutput(descriptor());
+        }
+
+        @Override
+        public void setSendBufferSize(int bytes) throws IOException {
+            descriptors.setSendBufferSize(descriptor(), bytes);
+        }
+
+        @Override
+        public void reset() {
+            try {
+                if (!isClosed()) {
+                    descriptors.reset(release());
+                }
+            } catch (IOException e) {
+                errors.record("host sockets", e);
+            }
+        }
+    }
+}

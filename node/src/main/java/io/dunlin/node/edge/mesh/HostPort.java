@@ -1,0 +1,184 @@
+package io.dunlin.node.edge.mesh;
+
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.HostSockets;
+import java.io.IOException;
+import java.net.BindException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A published host port that forwards to a service. While it has no forwarding targets it does not listen, so clients
+ * immediately get "connection refused". Confined to the thread of its {@link EventLoop}, except for {@link #setTargets} and
+ * {@link #error}.
+ */
+public abstract sealed class HostPort permits TcpPort, UdpPort {
+    final EventLoop loop;
+    final IngressEndpoint ingress;
+    final PublishedPort port;
+    private boolean isClosed;
+    private int nextIndex;
+
+    /** The bound port number, or 0 if the kernel has not assigned one yet. */
+    private volatile int number;
+
+    /**
+     * The current forwarding targets. The targets for new clients and for existing clients are replaced together, in
+     * one atomic write. This keeps an existing client from being dropped when its backend stops accepting new clients.
+     */
+    private volatile Targets targets = new Targets(List.of(), Set.of());
+
+    private volatile @Nullable String error;
+
+    /**
+     * The destinations to which a published port forwards.
+     *
+     * @param next the targets for new clients, in round-robin order
+     * @param all the targets that existing clients may keep using; a set, because it is queried for every packet
+     */
+    private record Targets(List<Target> next, Set<Target> all) {}
+
+    /** Creates a port that is not yet open. */
+    HostPort(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
+        this.loop = loop;
+        this.ingress = ingress;
+        this.port = port;
+        this.number = port.published();
+    }
+
+    /** Creates a TCP port that is not yet open. */
+    public static HostPort tcp(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
+        return new TcpPort(loop, ingress, port);
+    }
+
+    /** Creates a UDP or SCTP port that is not yet open. */
+    public static HostPort datagram(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
+        return new UdpPort(sockets, ingress, port);
+    }
+
+    /**
+     * Binds the port, unless it is already bound.
+     *
+     * @throws IOException if another process has bound it
+     */
+    public final void open() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        try {
+            listen();
+        } catch (BindException e) {
+            throw String.valueOf(e.getMessage()).contains("in use")
+                    ? new IOException(
+                            "the port is in use by another program on this host: stop that program, or publish another port",
+                            e)
+                    : e;
+        }
+    }
+
+    /** Like {@link #open}, but a port without targets is bound only to detect a conflict, and accepts no client. */
+    public final void openIfServing() throws IOException {
+        open();
+        reconcile();
+    }
+
+    /**
+     * Replaces the forwarding targets. If the list is empty, the port stops listening until targets are set again.
+     * Thread-safe.
+     */
+    public final void setTargets(List<Target> newTargets) {
+        setTargets(newTargets, List.of());
+    }
+
+    /**
+     * Replaces the forwarding targets for new clients, and sets additional targets for existing clients only.
+     * Thread-safe.
+     *
+     * @param kept the targets, in addition to {@code newTargets}, that existing clients may keep using
+     */
+    public final void setTargets(List<Target> newTargets, List<Target> kept) {
+        var all = new HashSet<>(newTargets);
+        all.addAll(kept);
+        targets = new Targets(List.copyOf(newTargets), Set.copyOf(all));
+        loop.execute(this::reconcile);
+    }
+
+    /** Returns the error that requires the port to be reopened, or empty if no such error has occurred. Thread-safe. */
+    public final Optional<String> error() {
+        return Optional.ofNullable(error);
+    }
+
+    final void fail(IOException reason) {
+        error = String.valueOf(reason.getMessage());
+    }
+
+    private void reconcile() {
+        try {
+            if (targets.all().isEmpty()) {
+                stopListening();
+            } else {
+                open();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    final boolean hasTarget(Target target) {
+        return targets.all().contains(target);
+    }
+
+    /**
+     * Returns the target for the next client, preferring one with the client's IP version, or null if there are no
+     * targets.
+     */
+    final @Nullable Target next(boolean isIpv4) {
+        List<Target> all = targets.next();
+        if (all.isEmpty()) {
+            return null;
+        }
+        int first = nextIndex++ & Integer.MAX_VALUE;
+        for (int i = 0; i < all.size(); i++) {
+            Target target = all.get((first + i) % all.size());
+            if (target.address().isIpv4() == isIpv4) {
+                return target;
+            }
+        }
+        return all.get(first % all.size());
+    }
+
+    /** Closes the port and resets its connections. If there are many, later tasks of the loop reset most of them. */
+    public final void close() throws IOException {
+        isClosed = true;
+        stopListening();
+        closeClients();
+    }
+
+    /** Closes the port and ignores failures, for callers that cannot handle them. */
+    public final void end() {
+        try {
+            close();
+        } catch (IOException e) {
+            // Ignored: the socket is closed even if this call fails.
+        }
+    }
+
+    /** Returns the bound port number, or 0 if the kernel has not assigned one yet. Thread-safe. */
+    public final int number() {
+        return number;
+    }
+
+    final void number(int chosen) {
+        number = chosen;
+    }
+
+    abstract void listen() throws IOException;
+
+    abstract void stopListening() throws IOException;
+
+    abstract void closeClients();
+}

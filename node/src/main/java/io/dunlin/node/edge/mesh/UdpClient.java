@@ -1,0 +1,118 @@
+package io.dunlin.node.edge.mesh;
+
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.Flows;
+import io.dunlin.tcp.UdpFlow;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One client's UDP flow or SCTP association with one backend. Confined to the {@link HostSockets} thread. */
+final class UdpClient {
+    /** The maximum number of replies to send before yielding to other sockets. */
+    private static final int MAX_BURST = 64;
+
+    private final UdpPort port;
+    private final InetSocketAddress client;
+    private final Target target;
+    private final UdpListener listener;
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private @Nullable UdpFlow flow;
+    private boolean hasReply;
+    private long lastUsed;
+
+    private UdpClient(UdpPort port, InetSocketAddress client, Target target, UdpListener listener) {
+        this.port = port;
+        this.client = client;
+        this.target = target;
+        this.listener = listener;
+    }
+
+    /**
+     * Selects a backend for a new client and opens a flow to it. Returns null if there is no backend or no free local
+     * port.
+     */
+    static @Nullable UdpClient create(UdpPort port, InetSocketAddress client, UdpListener listener) {
+        Target target = port.next(IpAddress.of(client.getAddress()).isIpv4());
+        if (target == null) {
+            return null;
+        }
+        var created = new UdpClient(port, client, target, listener);
+        boolean preservesSource = port.ingress.canPreserveSource(client, target);
+        SocketHost overlay = port.ingress.overlay();
+        UdpFlow flow = port.port.protocol() == IpProtocol.SCTP
+                ? overlay.withSctp(sctp -> created.open(sctp, preservesSource))
+                : overlay.withUdp(udp -> created.open(udp, preservesSource));
+        created.flow = flow;
+        return flow == null ? null : created;
+    }
+
+    private @Nullable UdpFlow open(Flows flows, boolean preservesSource) {
+        UdpFlow own = preservesSource
+                ? flows.openFrom(
+                        IpAddress.of(client.getAddress()),
+                        client.getPort(),
+                        target.address(),
+                        target.port(),
+                        this::schedule)
+                : null;
+        return own == null ? flows.connect(target.address(), target.port(), this::schedule) : own;
+    }
+
+    /** Returns whether the published port still forwards to this client's backend. */
+    boolean hasValidTarget() {
+        return port.hasTarget(target);
+    }
+
+    long idleNanos(long nowNanos) {
+        return nowNanos - lastUsed;
+    }
+
+    void send(ByteBuffer data) {
+        UdpFlow open = flow;
+        if (open != null) {
+            lastUsed = port.sockets.now();
+            boolean _ = port.ingress.overlay().withUdp(_ -> open.send(data));
+        }
+    }
+
+    /** Schedules the delivery of replies that have arrived. Thread-safe. */
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            port.sockets.execute(this::sendReplies);
+        }
+    }
+
+    private void sendReplies() {
+        isScheduled.set(false); // Clear the flag first, so that any later reply schedules this method again.
+        for (int i = 0; i < MAX_BURST; i++) {
+            UdpFlow open = flow;
+            byte[] data = open == null ? null : port.ingress.overlay().<byte @Nullable []>withUdp(_ -> open.poll());
+            if (data == null) {
+                return;
+            }
+            lastUsed = port.sockets.now();
+            if (listener.reply(client, data) && !hasReply) {
+                hasReply = true;
+                listener.markEstablished(client, this);
+            }
+        }
+        schedule();
+    }
+
+    void close() {
+        UdpFlow open = flow;
+        flow = null;
+        listener.remove(client);
+        if (open != null) {
+            var _ = port.ingress.overlay().withUdp(_ -> {
+                open.close();
+                return true;
+            });
+        }
+    }
+}

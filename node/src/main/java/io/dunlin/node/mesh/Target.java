@@ -1,6 +1,0 @@
-package io.dunlin.node.mesh;
-
-import io.dunlin.vxlan.wire.IpAddress;
-
-/** A destination of a published port: a service's virtual IP and port, or a backend's address and port. */
-public record Target(IpAddress address, int port) {}

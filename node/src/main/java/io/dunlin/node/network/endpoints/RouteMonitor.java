@@ -1,0 +1,67 @@
+package io.dunlin.node.network.endpoints;
+
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Restores an endpoint's routes after the kernel has deleted them, which happens when the workload brings its interface
+ * down. Runs on a virtual thread until closed.
+ */
+public final class RouteMonitor implements AutoCloseable {
+    /**
+     * The interval between route checks. Each check starts a thread in the workload's network namespace and makes a few
+     * system calls.
+     */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private final RouteRestorer restorer;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Re-adds any of the endpoint's routes that are missing. */
+    @FunctionalInterface
+    public interface RouteRestorer {
+        void restore() throws IOException;
+    }
+
+    private RouteMonitor(RouteRestorer restorer) {
+        this.restorer = restorer;
+    }
+
+    /**
+     * Starts monitoring an endpoint's routes.
+     *
+     * @param endpoint the name of the endpoint
+     */
+    public static RouteMonitor start(String endpoint, RouteRestorer restorer) {
+        var monitor = new RouteMonitor(restorer);
+        BlockingThreads.builder().name("routes of " + endpoint).start(RestartingLoop.of(monitor::run));
+        return monitor;
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                restoreRoutes();
+            }
+        } catch (InterruptedException e) {
+            // Nothing interrupts this thread; if it happens, just stop.
+        }
+    }
+
+    private void restoreRoutes() {
+        try {
+            restorer.restore();
+        } catch (IOException e) {
+            // The interface or its namespace was deleted, so the endpoint is about to be detached.
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,79 @@
+package io.dunlin.node.packet.path;
+
+import io.dunlin.node.packet.routes.PathSnapshot;
+import io.dunlin.node.packet.transit.Origin;
+import io.dunlin.node.packet.transit.PathFrame;
+import io.dunlin.node.packet.transit.Transit;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.DropReason;
+import io.dunlin.vxlan.packet.PacketBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stage that sorts received datagrams by their first byte. Path frames go to {@link Transit}, and ESP packets to
+ * {@link EspInbound}. What remains is plaintext, whose only credential is its source address. It is therefore accepted
+ * only on the main socket, and never by an outbound-only node, whose port is open to a foreign network and to the holes
+ * in its NAT. Confined to the worker's thread.
+ */
+final class ArrivalStage {
+    private final Transit transit;
+    private final EspInbound esp;
+    private final Egress egress;
+
+    /** Whether the current batch has datagrams that the later stages must skip. */
+    private boolean hasFrames;
+
+    ArrivalStage(Transit transit, EspContexts contexts, Egress egress, Counters counters) {
+        this.transit = transit;
+        this.esp = new EspInbound(contexts, counters);
+        this.egress = egress;
+    }
+
+    /** Processes a batch. Afterwards, each datagram is dropped, {@linkplain #isTaken taken}, or expected to be VXLAN. */
+    void process(PacketBatch batch, Origin origin, @Nullable PacketTrace trace, long nowNanos) {
+        PathSnapshot paths = transit.paths();
+        boolean acceptsPlaintext = origin == Origin.MAIN_SOCKET && !paths.isOutboundOnly();
+        hasFrames = false;
+        esp.begin(paths);
+        int i = 0;
+        while (i < batch.count()) {
+            if (batch.isDropped(i)) {
+                i++;
+            } else if (PathFrame.isEsp(batch, i)) {
+                decrypt(batch, i++, origin != Origin.MAIN_SOCKET, trace);
+            } else if (PathFrame.is(batch, i)) {
+                i = processFrame(batch, i, origin, trace, nowNanos);
+            } else if (acceptsPlaintext) {
+                i++;
+            } else {
+                batch.drop(i++, DropReason.PATH_NOT_ENCRYPTED);
+            }
+        }
+    }
+
+    private void decrypt(PacketBatch batch, int index, boolean isIndirect, @Nullable PacketTrace trace) {
+        esp.decrypt(batch, index, isIndirect);
+        if (trace != null && batch.isOpened(index)) {
+            trace.opened(batch, index);
+        }
+    }
+
+    /** Returns the index of the next unprocessed datagram. */
+    private int processFrame(PacketBatch batch, int index, Origin origin, @Nullable PacketTrace trace, long nowNanos) {
+        int end = transit.receive(batch, index, origin, nowNanos);
+        if (end == index) {
+            decrypt(batch, index, true, trace);
+            return index + 1;
+        }
+        hasFrames = true;
+        for (int i = index; i < end; i++) {
+            egress.consume(i);
+        }
+        return end;
+    }
+
+    /** Returns whether a datagram of the current batch has been relayed, or passed to the control plane. */
+    boolean isTaken(PacketBatch batch, int index) {
+        return hasFrames && !batch.isOpened(index) && PathFrame.is(batch, index);
+    }
+}

@@ -1,0 +1,116 @@
+package io.dunlin.node.packet.path;
+
+import io.dunlin.ipsec.EspSeal;
+import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.vxlan.EspRoom;
+import io.dunlin.vxlan.packet.Counter;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.DropReason;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpProtocol;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.VxlanHeader;
+
+/**
+ * The stage that encrypts the packets of encrypted networks, with ESP in transport mode around the VXLAN UDP datagram
+ * (RFC 4303 section 3.1.1). An ordinary packet is encrypted in place. Each segment of a GSO packet is encrypted
+ * separately into a contiguous output area, so its payload is traversed only once. A packet that cannot be encrypted is
+ * queued briefly ({@link HeldPackets}) or dropped, and is never sent in plaintext. Confined to the worker's thread.
+ * Does not allocate, except possibly in the AEAD engine.
+ */
+final class EspOutbound {
+    /** Source ports come from the dynamic range (RFC 7348 section 5). */
+    private static final int FIRST_SOURCE_PORT = 49_152;
+
+    private static final int SOURCE_PORTS = 16_384;
+
+    private final EspContexts contexts;
+    private final Counters counters;
+
+    EspOutbound(EspContexts contexts, Counters counters) {
+        this.contexts = contexts;
+        this.counters = counters;
+    }
+
+    /**
+     * Encrypts a VXLAN packet for its destination VTEP. If the packet is a segmented GSO packet, each segment is
+     * encrypted.
+     *
+     * @param header the number of uninitialized bytes to leave in front of each ESP packet, for a relay header
+     * @return false if the packet was queued because there is no security association yet; the caller must then neither
+     *     send it nor count it as dropped
+     */
+    boolean seal(PacketBatch batch, int index, int header, long nowNanos) {
+        int datagrams = batch.segments(index);
+        EspContexts.Outbound to = contexts.outbound(batch.peerHigh(index), batch.peerLow(index));
+        if (to == null) {
+            if (contexts.held().hold(batch, index, nowNanos)) {
+                counters.add(Counter.ESP_HELD_BACK, datagrams);
+                return false;
+            }
+            batch.drop(index, DropReason.NO_SECURITY_ASSOCIATION);
+            return true;
+        }
+        long sequence = to.seal().take(datagrams);
+        if (sequence == 0) {
+            batch.drop(index, DropReason.SECURITY_ASSOCIATION_USED_UP);
+            return true;
+        }
+        batch.setPeerPort(index, to.port());
+        int sourcePort = sourcePort(batch.flow(index));
+        if (!batch.isCut(index)) {
+            int packet = batch.length(index);
+            int at = batch.prepend(index, EspRoom.BEFORE);
+            batch.resize(index, EspRoom.sealed(packet));
+            seal(to.seal(), batch.memory(), at + EspHeader.LENGTH, packet, at, sourcePort, sequence);
+            batch.prepend(index, header);
+        } else {
+            sealSegments(to.seal(), batch, index, header, sourcePort, sequence);
+        }
+        counters.add(Counter.ESP_SEALED, datagrams);
+        return true;
+    }
+
+    /**
+     * Encrypts the segments of a GSO packet in order. Each segment's headers are written in front of its payload,
+     * overwriting data that has already been encrypted. The ESP trailer temporarily overwrites the first bytes of the
+     * next segment, which are saved and restored. The AEAD engine therefore receives each segment as one contiguous
+     * buffer in a single call.
+     */
+    private static void sealSegments(
+            EspSeal context, PacketBatch batch, int index, int header, int sourcePort, long sequence) {
+        Memory memory = batch.memory();
+        int datagrams = batch.segments(index);
+        int headerLength = batch.headLength(index);
+        batch.laySideBySide(
+                index,
+                header + EspRoom.sealed(headerLength + batch.segmentSize(index)),
+                header + EspRoom.sealed(headerLength + batch.bodyLength(index, datagrams - 1)));
+        for (int k = 0; k < datagrams; k++) {
+            int packet = headerLength + batch.bodyLength(index, k);
+            int udp = batch.gather(index, k, UdpHeader.LENGTH);
+            int end = udp + UdpHeader.LENGTH + packet;
+            long saved = memory.hostI64(end);
+            seal(context, memory, udp, packet, batch.datagram(index, k) + header, sourcePort, sequence + k);
+            memory.hostI64(end, saved);
+        }
+    }
+
+    /**
+     * Writes the inner UDP header and encrypts one VXLAN datagram.
+     *
+     * @param udp the offset at which to write the inner UDP header, directly before the VXLAN packet
+     * @param to the offset at which the ESP packet starts
+     */
+    private static void seal(
+            EspSeal context, Memory memory, int udp, int packet, int to, int sourcePort, long sequence) {
+        int length = UdpHeader.LENGTH + packet;
+        UdpHeader.writeUnsummed(memory, udp, sourcePort, VxlanHeader.PORT, length);
+        context.seal(memory, udp, length, to, sequence, IpProtocol.UDP);
+    }
+
+    private static int sourcePort(int flow) {
+        return FIRST_SOURCE_PORT + ((flow ^ flow >>> 16) & SOURCE_PORTS - 1);
+    }
+}

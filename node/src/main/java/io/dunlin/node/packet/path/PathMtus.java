@@ -1,0 +1,102 @@
+package io.dunlin.node.packet.path;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A lookup table of the VTEPs whose path MTU is below the MTU of the underlay interface. The table is replaced
+ * atomically. Workers consult it before sending, and report to it when the kernel rejects a packet as too big.
+ */
+public final class PathMtus {
+    /** The value returned for a VTEP whose path MTU is not known to be lower than the interface MTU. */
+    public static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** The maximum number of VTEPs with a pending "packet too big" report. */
+    private static final int MAX_REJECTED = 1000;
+
+    private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
+
+    /**
+     * The number of longs per hash table slot: two for the address, and one for the MTU, which is 0 in an empty slot.
+     */
+    private static final int WORDS = 3;
+
+    private volatile long[] slots = {};
+    private final Set<IpAddress> rejected = new LinkedHashSet<>(); // guarded by its own monitor
+    private volatile Runnable onRejected = () -> {};
+
+    /** Returns the path MTU to a VTEP in bytes, or {@link #UNLIMITED} if none is known. Thread-safe. */
+    public int mtuTo(long high, long low) {
+        long[] table = slots;
+        if (table.length == 0) {
+            return UNLIMITED;
+        }
+        for (int slot = slot(high, low, table.length); ; slot = next(slot, table.length)) {
+            int mtu = (int) table[slot + 2];
+            if (mtu == 0) {
+                return UNLIMITED;
+            }
+            if (table[slot] == high && table[slot + 1] == low) {
+                return mtu;
+            }
+        }
+    }
+
+    private static int slot(long high, long low, int length) {
+        long hash = (high * 31 + low) * GOLDEN;
+        return (int) Long.remainderUnsigned(hash >>> 16, length / WORDS) * WORDS;
+    }
+
+    private static int next(int slot, int length) {
+        return slot + WORDS == length ? 0 : slot + WORDS;
+    }
+
+    /** Replaces all path MTU entries. Calls must not overlap. */
+    public void replace(Map<IpAddress, Integer> mtus) {
+        var table = new long[mtus.size() * 2 * WORDS]; // a load factor of 0.5
+        mtus.forEach((vtep, mtu) -> {
+            int slot = slot(vtep.high(), vtep.low(), table.length);
+            while (table[slot + 2] != 0) {
+                slot = next(slot, table.length);
+            }
+            table[slot] = vtep.high();
+            table[slot + 1] = vtep.low();
+            table[slot + 2] = mtu;
+        });
+        slots = table;
+    }
+
+    /**
+     * Sets the callback to run when the kernel rejects a packet as too big. The callback must not block, and should
+     * arrange for {@link #drainRejected} to be called.
+     */
+    public void onRejected(Runnable task) {
+        onRejected = task;
+    }
+
+    /** Reports that the kernel rejected a packet to a VTEP as too big. Thread-safe. */
+    void rejected(long high, long low) {
+        boolean isFirst;
+        synchronized (rejected) {
+            isFirst = rejected.isEmpty();
+            if (rejected.size() < MAX_REJECTED) {
+                rejected.add(new IpAddress(high, low));
+            }
+        }
+        if (isFirst) {
+            onRejected.run();
+        }
+    }
+
+    /** Returns and clears the VTEPs for which packets were rejected since the last call. */
+    public List<IpAddress> drainRejected() {
+        synchronized (rejected) {
+            List<IpAddress> taken = List.copyOf(rejected);
+            rejected.clear();
+            return taken;
+        }
+    }
+}

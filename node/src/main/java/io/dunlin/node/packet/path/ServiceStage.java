@@ -1,0 +1,95 @@
+package io.dunlin.node.packet.path;
+
+import io.dunlin.lb.Balancer;
+import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.node.packet.flows.FlowRecorder;
+import io.dunlin.node.packet.policy.PolicyStage;
+import io.dunlin.node.state.services.Isolation;
+import io.dunlin.node.state.services.ServedNetworks;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.PacketBatch;
+
+/**
+ * The load-balancing stage of the inbound and outbound paths. It redirects packets for a virtual IP to a backend, and
+ * reverses the translation for replies. Each worker has its own instance. Does not allocate.
+ */
+public final class ServiceStage {
+    private final ServedNetworks networks;
+    private final Balancer balancer;
+    private final ClientStage clients;
+    private final Isolation isolation;
+    private final PolicyStage policy;
+    private final FlowRecorder recorder;
+
+    public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
+        this.networks = shared.networks();
+        this.isolation = shared.isolation();
+        this.policy = new PolicyStage(shared.guards(), counters);
+        this.recorder = new FlowRecorder(shared.recent(), shared.guards(), shared.table());
+        this.clients = new ClientStage(shared.clients(), shared.table());
+        this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
+    }
+
+    /**
+     * Returns the stage that handles external client traffic, that is, packets to or from addresses that are not
+     * assigned in the overlay network.
+     */
+    ClientStage clients() {
+        return clients;
+    }
+
+    Isolation isolation() {
+        return isolation;
+    }
+
+    /** Returns the worker's stage for access rules. */
+    public PolicyStage policy() {
+        return policy;
+    }
+
+    /** Returns the worker's recorder of recent flows. */
+    public FlowRecorder recorder() {
+        return recorder;
+    }
+
+    /**
+     * Returns whether the network's packets must be load-balanced. Call this once for each sequence of consecutive
+     * packets from the same network.
+     */
+    boolean hasServices(int vni) {
+        return networks.contains(vni);
+    }
+
+    /** Returns whether the flow table is large enough for prefetching to pay off. Call it once per batch. */
+    boolean isLarge() {
+        return balancer.isLarge();
+    }
+
+    /** Prefetches the flow table entry of an outbound packet. See {@link Balancer#expectOutbound}. */
+    void expectOutbound(PacketBatch batch, int index, int vni) {
+        balancer.expectOutbound(batch, index, vni);
+    }
+
+    /** Prefetches the flow table entry of an inbound packet. See {@link Balancer#expectInbound}. */
+    void expectInbound(PacketBatch batch, int index, int vni) {
+        balancer.expectInbound(batch, index, vni);
+    }
+
+    /** Load-balances a packet sent by a local workload. See {@link Balancer#outbound}. */
+    public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
+        return balancer.outbound(batch, index, vni, nowNanos);
+    }
+
+    /** Reverses the address translation of a backend's reply. See {@link Balancer#inbound}. */
+    public void inbound(PacketBatch batch, int index, int vni, long nowNanos) {
+        balancer.inbound(batch, index, vni, nowNanos);
+    }
+
+    /**
+     * Returns whether the last packet was an IP fragment that is queued until its first fragment arrives. See
+     * {@link Balancer#isHeld}.
+     */
+    boolean isHeld() {
+        return balancer.isHeld();
+    }
+}

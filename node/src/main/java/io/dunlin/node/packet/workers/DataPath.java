@@ -1,0 +1,394 @@
+package io.dunlin.node.packet.workers;
+
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.edge.dns.GatewayDns;
+import io.dunlin.node.edge.dns.NodeDns;
+import io.dunlin.node.packet.capture.Captures;
+import io.dunlin.node.packet.capture.Tap;
+import io.dunlin.node.packet.path.EarlySyns;
+import io.dunlin.node.packet.path.EspContexts;
+import io.dunlin.node.packet.path.IcmpErrorLimit;
+import io.dunlin.node.packet.path.InboundPath;
+import io.dunlin.node.packet.path.MulticastStage;
+import io.dunlin.node.packet.path.OutboundPath;
+import io.dunlin.node.packet.path.PacketTrace;
+import io.dunlin.node.packet.path.ProbeStage;
+import io.dunlin.node.packet.path.ServiceFlows;
+import io.dunlin.node.packet.path.ServiceStage;
+import io.dunlin.node.packet.path.StandInSocket;
+import io.dunlin.node.packet.routes.NextHop;
+import io.dunlin.node.packet.routes.PathTable;
+import io.dunlin.node.packet.transit.ControlSender;
+import io.dunlin.node.packet.transit.HopSender;
+import io.dunlin.node.packet.transit.LinkInbox;
+import io.dunlin.node.packet.transit.Transit;
+import io.dunlin.node.state.multicast.GroupMember;
+import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.io.Poller;
+import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
+import io.dunlin.vxlan.io.linux.UnusedPages;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker thread and the resources that it owns: a socket on the data-path port, the inbound and outbound paths with
+ * their buffers, and counters. A node has one or more workers, which share only the forwarding table and the
+ * load-balancing state. Each flow between endpoints is handled by one worker.
+ *
+ * <p>Methods may be called from any thread, but not concurrently.
+ */
+public final class DataPath implements Captures.Worker, AutoCloseable {
+    /**
+     * The number of receive buffers per packet batch. A larger value amortizes system calls better, and a smaller value
+     * reduces latency.
+     */
+    private static final int SLOTS = 64;
+
+    /**
+     * The number of device reads per packet batch when the kernel supports UDP GSO. It equals the maximum number of
+     * segments in one GSO send. Small-packet throughput is 8% higher than with a batch half this size.
+     */
+    private static final int GSO_SLOTS = PacketBatch.MAX_SEGMENTS;
+    /**
+     * The maximum number of packets in a batch after GRO or segmentation. This is enough for 16 maximum-size UDP GSO
+     * (UDP_SEGMENT) sends.
+     */
+    private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
+    /**
+     * The size of a packet buffer in bytes, large enough for any IP packet. Buffers that are never written use only
+     * virtual address space.
+     */
+    private static final int SLOT_SIZE = 65_535;
+
+    /**
+     * The maximum number of consecutive packet batches to read from one device or socket before polling the others.
+     * Reading the batches back to back lets their acknowledgments be sent together, so the peer is woken only once.
+     */
+    private static final int BATCHES_PER_SOURCE = 2;
+
+    /**
+     * The byte limit of a packet batch. It corresponds to seven GSO packets, which a device may accept as a single
+     * coalesced packet. The time saved by coalescing outweighs the extra L2 cache misses (docs/adr/0035).
+     */
+    static final int FULL_BATCH_BYTES = 400 << 10;
+
+    private final int number;
+    private final UdpBatchSocket underlay;
+    private final AtomicReference<ForwardingTable> table;
+    private final LongSupplier nanoClock;
+    private final Worker worker;
+    private final PacketBatch outboundBatch;
+    private final PacketBatch inboundBatch = new PacketBatch(SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
+    private final EspContexts esp = new EspContexts();
+    private final OutboundPath outbound;
+    private final InboundPath inbound;
+    private final Counters counters = new Counters();
+    private final Transit transit;
+    private final LinkInbox linkInbox = new LinkInbox(counters);
+    private final EarlySyns earlySyns;
+
+    /** Null until the node has a multicast network. Confined to the worker's thread. */
+    private @Nullable MulticastStage multicast;
+
+    /** The active packet trace, or null. Confined to the worker's thread. */
+    private @Nullable PacketTrace trace;
+
+    /**
+     * Starts the worker.
+     *
+     * @param number the worker's index within the node, starting at 0
+     * @param underlay the socket, which this object takes ownership of
+     * @param translated the same socket, as the packet paths use it
+     * @param poller the poller, which this object takes ownership of
+     * @param table the forwarding table, published with release semantics and read with acquire semantics once per
+     *     batch
+     * @param services the load-balancing state that all workers share
+     */
+    DataPath(
+            String node,
+            int number,
+            UdpBatchSocket underlay,
+            StandInSocket translated,
+            PathTable paths,
+            Poller poller,
+            AtomicReference<ForwardingTable> table,
+            ServiceFlows services,
+            NodeDns names,
+            ProbeStage.Prober prober,
+            LongSupplier nanoClock,
+            ErrorLog errors)
+            throws IOException {
+        this.number = number;
+        this.underlay = underlay;
+        this.table = table;
+        this.nanoClock = nanoClock;
+        boolean isLinux = underlay instanceof LinuxUdpSocket;
+        this.outboundBatch = new PacketBatch(isLinux ? GSO_SLOTS : SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
+        if (isLinux) {
+            UnusedPages.release(outboundBatch.memory());
+            UnusedPages.release(inboundBatch.memory());
+        }
+        this.transit = new Transit(paths, underlay, counters);
+        var icmpErrors = new IcmpErrorLimit();
+        var stage = new ServiceStage(services, counters, icmpErrors);
+        GatewayDns gatewayNames = names.forWorker(counters, this::postDnsResponse);
+        this.outbound = new OutboundPath(
+                outboundBatch,
+                number,
+                translated,
+                transit,
+                esp,
+                stage,
+                counters,
+                icmpErrors,
+                prober.mtus(),
+                gatewayNames);
+        var probes = new ProbeStage(IpAddress.of(underlay.localAddress().getAddress()), prober);
+        this.inbound =
+                new InboundPath(inboundBatch, number, translated, transit, esp, stage, counters, icmpErrors, probes);
+        this.earlySyns = new EarlySyns(table::getAcquire, prober::onUnknownSource);
+        inbound.keepEarlySyns(earlySyns);
+        var alarms = new ArrayList<Worker.Alarm>(List.of(new HeldPacketsAlarm()));
+        if (number == 0) {
+            alarms.add(new SweepAlarm(services, outbound, BATCH, table, nanoClock.getAsLong()));
+        }
+        this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
+        worker.start();
+        try {
+            worker.add("underlay socket", underlay, batchedDuty(inboundBatch, now -> {
+                try {
+                    return inbound.run(table.getAcquire(), trace, now);
+                } catch (IOException e) {
+                    // The worker stops polling a failed socket, so this error is reported only once. Raise an alarm to
+                    // keep it visible.
+                    errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
+                    throw e;
+                }
+            }));
+            worker.add(
+                    "links",
+                    linkInbox,
+                    batchedDuty(inboundBatch, now -> inbound.run(linkInbox, table.getAcquire(), trace, now)));
+            worker.add(
+                    "early SYNs",
+                    earlySyns,
+                    batchedDuty(inboundBatch, now -> inbound.run(earlySyns, table.getAcquire(), trace, now)));
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns a poll handler that keeps reading from a device or socket as long as each read fills the batch, up to
+     * {@link #BATCHES_PER_SOURCE} batches.
+     */
+    private Poller.Duty batchedDuty(PacketBatch batch, Poller.Duty path) {
+        return now -> {
+            int received = 0;
+            int batches = 0;
+            do {
+                received += path.run(now);
+                clearFinishedTrace();
+            } while (batch.isFull() && ++batches < BATCHES_PER_SOURCE);
+            return received;
+        };
+    }
+
+    private void postDnsResponse(GatewayDns.DeferredResponse answer) {
+        worker.post(() -> outbound.sendDnsResponse(answer, table.getAcquire()));
+    }
+
+    /** Starts forwarding multicast and broadcast. */
+    public void enableMulticast(MulticastStage.Shared shared) throws IOException {
+        worker.call(() -> {
+            multicast = outbound.enableMulticast(shared);
+            inbound.enableMulticast(multicast);
+            return true;
+        });
+    }
+
+    /** Delivers an IGMP or MLD query to an endpoint. Does not block. */
+    public void deliver(GroupMember member, byte[] query) {
+        worker.post(() -> Objects.requireNonNull(multicast).deliver(member, query));
+    }
+
+    /** Sends data-path probes to other nodes. Does not block. */
+    void sendProbes(IpAddress own, List<ProbeStage.Probe> probes) {
+        worker.post(() -> outbound.sendProbes(own, probes));
+    }
+
+    /** Sends a control frame. Does not block. See {@link ControlSender#send}. */
+    void sendControl(NextHop hop, byte[] datagram, int ttl) {
+        worker.post(() -> transit.controlSender().send(outboundBatch, hop, datagram, ttl));
+    }
+
+    /** Sends a dial-back datagram. Does not block. */
+    void sendDialBack(NextHop.Udp to, byte[] datagram) {
+        worker.post(() -> transit.controlSender().sendDialBack(outboundBatch, to, datagram));
+    }
+
+    /** Returns the queue through which this worker receives packets from links. */
+    LinkInbox linkInbox() {
+        return linkInbox;
+    }
+
+    /** Returns the socket on the node's data-path address. */
+    UdpBatchSocket socket() {
+        return underlay;
+    }
+
+    /** Starts receiving from a socket on a further local address. The caller keeps ownership of the socket. */
+    void addExtraSocket(UdpBatchSocket socket) throws IOException {
+        worker.add(
+                "socket on " + socket.localAddress().getAddress().getHostAddress(),
+                socket,
+                batchedDuty(inboundBatch, now -> inbound.run(socket, table.getAcquire(), trace, now)));
+    }
+
+    /** Stops receiving from a socket. When this method returns, all batches that started earlier have completed. */
+    void removeExtraSocket(UdpBatchSocket socket) throws IOException {
+        worker.remove(socket);
+    }
+
+    /** Selects the sockets from which paths that are not direct send. See {@link HopSender#prefer}. */
+    void preferSockets(List<UdpBatchSocket> sockets) throws IOException {
+        worker.call(() -> {
+            transit.hops().prefer(sockets);
+            return true;
+        });
+    }
+
+    /** Runs a short task on the worker's thread, in the network namespace in which the node was started. */
+    <T> T callInNamespace(Callable<T> code) throws IOException {
+        return worker.call(code);
+    }
+
+    /** Returns whether the worker uses Linux system calls, and can therefore poll file descriptors. */
+    boolean isNative() {
+        return underlay instanceof LinuxUdpSocket;
+    }
+
+    /** Adds an event loop for host sockets to the duty cycle of a {@linkplain #isNative native} worker. */
+    WorkerLoop addLoop(ErrorLog errors) throws IOException {
+        return WorkerLoop.on(worker, nanoClock, errors);
+    }
+
+    /** Delegates to {@link UdpBatchSocket#kind}. */
+    String socketKind() {
+        return underlay.kind();
+    }
+
+    public Counters counters() {
+        return counters;
+    }
+
+    /** Starts reading packets from this worker's queue of the device. */
+    void register(PacketDevice device, String endpoint, int vni) throws IOException {
+        PacketDevice queue = device.queue(number);
+        worker.add(
+                "endpoint \"" + endpoint + "\"",
+                queue,
+                batchedDuty(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
+    }
+
+    /** Stops reading from the device. When this method returns, all batches that started earlier have completed. */
+    void unregister(PacketDevice device) throws IOException {
+        worker.remove(device.queue(number));
+    }
+
+    /**
+     * Installs the given security associations. When this method returns, they are in use, the keys of all removed
+     * associations have been zeroed, and the packets that were waiting for the new associations have been sent.
+     */
+    void adopt(SecurityAssociations associations, AeadEngine engine) throws IOException {
+        worker.call(() -> {
+            esp.adopt(associations, engine);
+            outbound.sendHeld(nanoClock.getAsLong());
+            return true;
+        });
+    }
+
+    /**
+     * Triggers a sweep of the load balancer's flow table after services have changed, because flows may have to be
+     * closed. Thread-safe.
+     */
+    void sweep() {
+        worker.wake();
+    }
+
+    /** Tells the worker that a new forwarding table has been published. Thread-safe. */
+    void onRoutesChanged() {
+        worker.wake();
+    }
+
+    /** Starts tracing packets to the given output, or stops tracing if it is null. */
+    void trace(PacketTrace.@Nullable Lines lines) throws IOException {
+        worker.call(() -> {
+            trace = lines == null ? null : new PacketTrace(lines, BATCH);
+            return true;
+        });
+    }
+
+    @Override
+    public void tap(@Nullable Tap tap) {
+        try {
+            worker.call(() -> {
+                outbound.setTap(tap);
+                inbound.setTap(tap);
+                return true;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // The task performs no I/O.
+        }
+    }
+
+    /** Clears the trace once it is complete. Runs on the worker's thread. */
+    private void clearFinishedTrace() {
+        if (trace != null && trace.isDone()) {
+            trace = null;
+        }
+    }
+
+    /** A timer that fires when queued packets time out while waiting for a security association. */
+    private final class HeldPacketsAlarm implements Worker.Alarm {
+        @Override
+        public boolean isSet() {
+            return !esp.held().isEmpty();
+        }
+
+        @Override
+        public long dueNanos() {
+            return esp.held().dueNanos();
+        }
+
+        @Override
+        public void fire(long nowNanos) {
+            outbound.sendHeld(nowNanos);
+        }
+    }
+
+    /** Stops the worker, then closes its socket and frees its memory. Idempotent. */
+    @Override
+    public void close() {
+        worker.close();
+        esp.close();
+        inboundBatch.close();
+        outboundBatch.close();
+        underlay.close();
+    }
+}

@@ -1,0 +1,110 @@
+package io.dunlin.node.packet.workers;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.packet.capture.Captures;
+import io.dunlin.node.platform.Platform;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.io.PacketDevice;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Opens the devices of a node's endpoints and registers them with the workers. */
+public final class Devices {
+    private final Platform platform;
+    private final List<DataPath> dataPaths;
+    private final boolean offloads;
+    private final Captures captures;
+
+    public Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures) {
+        this.platform = platform;
+        this.dataPaths = dataPaths;
+        this.offloads = offloads;
+        this.captures = captures;
+    }
+
+    /** Returns the packet captures at these devices. */
+    public Captures captures() {
+        return captures;
+    }
+
+    /**
+     * Creates an endpoint's device and registers it with the workers.
+     *
+     * @param network the network's specification, which must include its VNI
+     */
+    public PacketDevice open(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
+            throws IOException {
+        PacketDevice device = create(network, endpoint, options.looseDevice(), mtu);
+        try {
+            serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value());
+            return device;
+        } catch (IOException | RuntimeException e) {
+            device.close();
+            throw e;
+        }
+    }
+
+    private PacketDevice create(NetworkSpec network, EndpointSpec endpoint, Optional<String> looseDevice, int mtu)
+            throws IOException {
+        if (endpoint.place() instanceof EndpointSpec.Place.InMemory) {
+            return new MemoryDevice(endpoint.name(), mtu);
+        }
+        return looseDevice.isPresent()
+                ? platform.openLooseDevice(network, looseDevice.get(), mtu, dataPaths.size(), offloads)
+                : platform.openDevice(network, endpoint, mtu, dataPaths.size(), offloads);
+    }
+
+    /**
+     * Registers each queue of the device with the worker that has the same index. A device with a single queue is
+     * registered with one of the workers.
+     */
+    public void serve(PacketDevice device, String endpoint, int vni) throws IOException {
+        var registered = new ArrayList<DataPath>();
+        try {
+            captures.attached(device, endpoint, vni);
+            for (DataPath path : pathsOf(device)) {
+                path.register(device, endpoint, vni);
+                registered.add(path);
+            }
+        } catch (IOException | RuntimeException e) {
+            for (DataPath path : registered) {
+                path.unregister(device);
+            }
+            captures.detached(device);
+            throw e;
+        }
+    }
+
+    /** Unregisters and closes a device whose routes have been removed. */
+    public void release(PacketDevice device) throws IOException {
+        try {
+            for (DataPath path : dataPaths) {
+                path.unregister(device); // This also waits for any packet batch that is still using the old routes.
+            }
+            captures.detached(device);
+        } finally {
+            device.close();
+        }
+    }
+
+    /**
+     * Returns the workers that read from a device. A single-queue device, such as an in-memory device, is assigned to
+     * one worker by hashing the device's name.
+     */
+    private List<DataPath> pathsOf(PacketDevice device) {
+        if (device.queues() > 1) {
+            return dataPaths;
+        }
+        return List.of(pathOf(device.name(), dataPaths));
+    }
+
+    /** Returns the worker that reads from the single-queue device with the given name. */
+    static DataPath pathOf(String device, List<DataPath> dataPaths) {
+        return dataPaths.get(Math.floorMod(device.hashCode(), dataPaths.size()));
+    }
+}

@@ -1,0 +1,356 @@
+package io.dunlin.node.packet.workers;
+
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.io.Poller;
+import io.dunlin.vxlan.io.Signal;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongSupplier;
+
+/**
+ * A data-path worker, running on a platform thread. Its duty cycle polls devices and sockets, and processes one or two
+ * packet batches from each one that is ready. It blocks when idle, except while {@linkplain BusyPolling busy polling}.
+ * Other threads submit tasks, which run between two batches. When {@link #call} returns, all batches that started
+ * earlier have therefore completed.
+ */
+final class Worker implements AutoCloseable {
+    private static final long NO_TIMEOUT = -1;
+
+    /** A timer: work that is triggered by a deadline rather than by I/O readiness. Confined to the worker's thread. */
+    interface Alarm {
+        boolean isSet();
+
+        /** Returns the deadline on the worker's clock. Called only if the alarm is set. */
+        long dueNanos();
+
+        /** Called when the deadline has passed. */
+        void fire(long nowNanos);
+    }
+
+    private final Poller poller;
+    private final LongSupplier nanoClock;
+    private final ErrorLog errors;
+    private final Thread thread;
+    private final Tasks tasks = new Tasks();
+
+    // Confined to the worker's thread.
+    private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final BusyPolling busyPolling = new BusyPolling();
+    private Alarm[] alarms;
+    private boolean stopped;
+
+    /**
+     * Creates a worker without starting its thread.
+     *
+     * @param poller the poller, which the worker takes ownership of
+     * @param nanoClock a monotonic clock
+     */
+    Worker(String name, Poller poller, LongSupplier nanoClock, List<? extends Alarm> alarms, ErrorLog errors)
+            throws IOException {
+        this.poller = poller;
+        this.nanoClock = nanoClock;
+        this.alarms = alarms.toArray(Alarm[]::new);
+        this.errors = errors;
+        this.thread = Thread.ofPlatform().name("dunlin-" + name).daemon().unstarted(this::run);
+        try {
+            poller.add(tasks, tasks);
+        } catch (IOException | RuntimeException e) {
+            poller.close();
+            throw e;
+        }
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /**
+     * Registers a device or socket to be polled. If it fails permanently, the worker logs the failure and unregisters
+     * it. Other devices and sockets are not affected.
+     *
+     * @param description a description of the device or socket, for the error log
+     */
+    void add(String description, Pollable source, Poller.Duty duty) throws IOException {
+        call(() -> {
+            poller.add(source, now -> {
+                try {
+                    return duty.run(now);
+                } catch (IOException e) {
+                    errors.record(description + " failed and has been disabled", e);
+                    unregister(source);
+                    return 0;
+                }
+            });
+            watched.add(source);
+            return true;
+        });
+    }
+
+    /**
+     * Unregisters a device or socket, and returns once the worker has stopped using it. Does nothing if it is not
+     * registered.
+     */
+    void remove(Pollable source) throws IOException {
+        call(() -> {
+            unregister(source);
+            return true;
+        });
+    }
+
+    /** Adds an alarm for the rest of the worker's life. */
+    void addAlarm(Alarm alarm) throws IOException {
+        call(() -> {
+            alarms = Arrays.copyOf(alarms, alarms.length + 1);
+            alarms[alarms.length - 1] = alarm;
+            return true;
+        });
+    }
+
+    /** Returns whether the caller runs on the worker's thread. */
+    boolean isCurrentThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    private void unregister(Pollable source) throws IOException {
+        if (watched.remove(source)) {
+            poller.remove(source);
+        }
+    }
+
+    /**
+     * Runs a task on the worker's thread between two packet batches, and waits for it to complete. The wait is short.
+     * It is uninterruptible, because a caller that returned early might close a device that the worker is still using.
+     * The interrupt status is preserved.
+     *
+     * @throws IOException if the task throws it
+     * @throws IllegalStateException if the worker has stopped
+     */
+    <T> T call(Callable<T> task) throws IOException {
+        var future = new FutureTask<>(task);
+        tasks.submit(future);
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return future.get();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } catch (CancellationException e) {
+            throw new IllegalStateException("the node's worker has stopped", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException("a worker task failed", e.getCause());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Wakes the worker, because an alarm's deadline may have moved earlier. Thread-safe; does nothing if the worker has
+     * stopped.
+     */
+    void wake() {
+        tasks.wake();
+    }
+
+    /**
+     * Submits a task to run on the worker's thread between two batches, without waiting. The task is discarded if the
+     * worker stops first.
+     */
+    void post(Runnable task) {
+        tasks.offer(new FutureTask<>(() -> runPosted(task), true));
+    }
+
+    /** Runs a posted task and logs any failure, because no caller is waiting for its result. */
+    private void runPosted(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            errors.record("worker", e);
+        }
+    }
+
+    private void run() {
+        try {
+            RestartingLoop.of(this::runUntilStopped, "worker", errors).run();
+        } finally {
+            // Cancel the pending tasks regardless of how the thread exits, so that no caller is left waiting.
+            tasks.shutDown();
+        }
+    }
+
+    private void runUntilStopped() {
+        while (!stopped) {
+            runReady();
+        }
+    }
+
+    /**
+     * Runs one iteration of the duty cycle. A failure may lose a packet batch, but must not stop the worker. Errors are
+     * caught too (usually an OutOfMemoryError caused elsewhere). Otherwise the worker would stop forwarding while
+     * gossip still reported the node as alive.
+     */
+    private void runReady() {
+        try {
+            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(timeout());
+            long now = nanoClock.getAsLong();
+            if (ready == 0) {
+                busyPolling.onIdle(now);
+            }
+            for (Alarm alarm : alarms) {
+                fire(alarm, now);
+            }
+            for (int i = 0; i < ready; i++) {
+                run(poller.ready(i), now);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            errors.record("worker", e);
+        }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // the yield affects only performance
+    private int pollNow() throws IOException {
+        Thread.yield(); // Yield, because the workload that will send the next packet may be waiting for this CPU.
+        return poller.poll(0);
+    }
+
+    /** Fires an alarm if it is due. Failures are caught, so that a failing alarm cannot starve the other work. */
+    private void fire(Alarm alarm, long now) {
+        try {
+            if (alarm.isSet() && now - alarm.dueNanos() >= 0) {
+                alarm.fire(now);
+            }
+        } catch (RuntimeException | Error e) {
+            errors.record("worker", e);
+        }
+    }
+
+    private void run(Poller.Duty duty, long now) {
+        try {
+            busyPolling.onPackets(duty, duty.run(now), now);
+        } catch (IOException | RuntimeException | Error e) {
+            errors.record("worker", e);
+        }
+    }
+
+    private long timeout() {
+        long timeout = NO_TIMEOUT;
+        for (Alarm alarm : alarms) {
+            if (alarm.isSet()) {
+                long left = Math.max(0, alarm.dueNanos() - nanoClock.getAsLong());
+                timeout = timeout == NO_TIMEOUT ? left : Math.min(timeout, left);
+            }
+        }
+        return timeout;
+    }
+
+    /** Stops the thread after the current batch, and closes the poller. */
+    @Override
+    public void close() {
+        boolean interrupted = false;
+        try {
+            if (thread.getState() != Thread.State.NEW) {
+                tasks.stop();
+                while (thread.isAlive()) {
+                    try {
+                        thread.join();
+                    } catch (InterruptedException e) {
+                        // Keep waiting, because the buffers that the thread uses are freed after this method returns.
+                        interrupted = true;
+                    }
+                }
+            }
+        } finally {
+            poller.close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** The queue of tasks submitted by other threads. The poller polls it like a device or socket. */
+    private final class Tasks implements Pollable, Poller.Duty {
+        private final Queue<FutureTask<?>> queue = new ConcurrentLinkedQueue<>();
+        private boolean isClosed; // guarded by this
+
+        void submit(FutureTask<?> task) {
+            if (!offer(task)) {
+                throw new IllegalStateException("the node is closed");
+            }
+        }
+
+        /** Enqueues a task. Returns false if the worker has stopped. */
+        synchronized boolean offer(FutureTask<?> task) {
+            if (!isClosed) {
+                queue.add(task);
+                poller.raise();
+            }
+            return !isClosed;
+        }
+
+        synchronized void wake() {
+            if (!isClosed) {
+                poller.raise();
+            }
+        }
+
+        /** Rejects new tasks and cancels the pending ones. */
+        synchronized void shutDown() {
+            isClosed = true;
+            for (FutureTask<?> task = queue.poll(); task != null; task = queue.poll()) {
+                task.cancel(false);
+            }
+        }
+
+        synchronized void stop() {
+            if (!isClosed) {
+                isClosed = true;
+                queue.add(new FutureTask<>(() -> stopped = true));
+                poller.raise();
+            }
+        }
+
+        @Override
+        public int run(long nowNanos) {
+            int done = 0;
+            for (FutureTask<?> task = queue.poll(); task != null; task = queue.poll()) {
+                task.run();
+                done++;
+            }
+            return done;
+        }
+
+        @Override
+        public int descriptor() {
+            return NO_DESCRIPTOR;
+        }
+
+        @Override
+        public boolean isReady() {
+            return !queue.isEmpty();
+        }
+
+        @Override
+        public void signalTo(Signal signal) {
+            // submit() raises the poller's signal itself
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.dunlin.node.reconcile.loops;
+
+import io.dunlin.gossip.log.PrintableLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a published port open. If another process has bound the port, opening is retried without blocking other
+ * resources.
+ */
+public final class PortReconciler implements ResourceReconciler {
+    private static final PrintableLog LOG = PrintableLog.of(PortReconciler.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final String name;
+    private final Retries retries;
+    private final Consumer<String> log;
+    private volatile ResourceFactory.@Nullable Handle open;
+
+    /**
+     * Creates the reconciler. The port is opened on the first reconciliation pass.
+     *
+     * @param name the port number and protocol
+     * @param log receives a log line for each change
+     */
+    public PortReconciler(String name, ResourceFactory factory, Consumer<String> log) {
+        this.name = "port " + name;
+        this.retries = new Retries(this.name, factory, log);
+        this.log = log;
+    }
+
+    @Override
+    public Duration reconcile() {
+        ResourceFactory.Handle current = open;
+        if (current != null && current.staleReason().isEmpty()) {
+            return POLL_INTERVAL;
+        }
+        close();
+        open = retries.attempt();
+        return open == null ? retries.backoff() : POLL_INTERVAL;
+    }
+
+    @Override
+    public boolean isSettled() {
+        return open != null || retries.reason().isPresent();
+    }
+
+    @Override
+    public Optional<String> pendingReason() {
+        return open != null ? Optional.empty() : Optional.of(retries.reason().orElse("it is being opened"));
+    }
+
+    @Override
+    public void remove() {
+        if (open != null) {
+            close();
+            LOG.info(log, name + " is closed");
+        }
+    }
+
+    private void close() {
+        ResourceFactory.Handle handle = open;
+        open = null;
+        if (handle != null) {
+            try {
+                handle.close();
+            } catch (IOException e) {
+                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,437 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipam.Refusal;
+import io.dunlin.ipam.Result.Granted;
+import io.dunlin.ipam.Result.Refused;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.background.LogOnce;
+import io.dunlin.node.state.records.NetworkRecord;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the definition of each network: its VNI, its subnets and its owner, which is the node that allocates its
+ * addresses. Confined to the thread of {@link AddressProtocol}.
+ *
+ * <p>If a specification lacks a VNI or subnet, the network is looked up by name among those that other nodes announce.
+ * If it is not found, the node creates a tentative network, announces it, and waits for conflicts before using it, as
+ * in address conflict detection (RFC 5227). If an older network has the same VNI or subnet, the node picks new values;
+ * if an older network has the same name, the node joins that network. Conflicts that arise during a partition are
+ * detected and reported after it heals, and the newer network must then be recreated.
+ *
+ * <p>A complete specification takes effect immediately. If several nodes announce the same network, the oldest
+ * definition determines the owner.
+ */
+final class NetworkDefinitions {
+    private static final PrintableLog LOG = PrintableLog.of(NetworkDefinitions.class);
+
+    private final String self;
+    private final AddressLedger ledger;
+    private final AddressCluster cluster;
+    private final AddressTimes times;
+    private final Outbox outbox;
+
+    private final Map<String, PendingJoin> pendingJoins = new LinkedHashMap<>();
+    private final Map<String, Open> open = new TreeMap<>();
+    private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
+    private final Map<String, NetworkRecord> announced = new HashMap<>();
+    private final Map<String, Long> unusedSince = new HashMap<>();
+    private final LogOnce warned = new LogOnce();
+    private @Nullable Collection<Row> lastSnapshot;
+    private long joinedAt = AddressTimes.NEVER;
+
+    /** The result of attaching the node to a network. */
+    sealed interface Outcome {
+        record Opened(NetworkRecord record) implements Outcome {}
+
+        record Refused(String reason) implements Outcome {}
+    }
+
+    private static final class PendingJoin {
+        final NetworkSpec requested;
+        final NetworkOptions options;
+        final Consumer<Outcome> done;
+
+        @Nullable
+        NetworkRecord tentative;
+
+        long announcedAt;
+
+        PendingJoin(NetworkSpec requested, NetworkOptions options, Consumer<Outcome> done) {
+            this.requested = requested;
+            this.options = options;
+            this.done = done;
+        }
+    }
+
+    /**
+     * A network that the node is attached to.
+     *
+     * @param isVniExplicit whether the VNI was configured explicitly, in which case the user is responsible for avoiding
+     *     VNI conflicts
+     */
+    private record Open(NetworkRecord record, long since, boolean isVniExplicit) {}
+
+    NetworkDefinitions(String self, AddressLedger ledger, AddressCluster cluster, AddressTimes times, Outbox outbox) {
+        this.self = self;
+        this.ledger = ledger;
+        this.cluster = cluster;
+        this.times = times;
+        this.outbox = outbox;
+    }
+
+    /** Announces the networks that this node owned before it restarted. */
+    void start() {
+        for (String network : List.copyOf(ledger.networks().keySet())) {
+            NetworkRecord own = ledger.own(network);
+            if (own != null) {
+                announce(network, own);
+            }
+        }
+    }
+
+    // Requests.
+
+    void open(NetworkSpec requested, NetworkOptions options, Consumer<Outcome> done, long now) {
+        if (open.containsKey(requested.name()) || pendingJoins.containsKey(requested.name())) {
+            done.accept(new Outcome.Refused("is already being opened"));
+            return;
+        }
+        pendingJoins.put(requested.name(), new PendingJoin(requested, options, done));
+        tick(now);
+    }
+
+    /** Detaches the node from a network. */
+    void close(String network, long now) {
+        PendingJoin opening = pendingJoins.remove(network);
+        if (opening != null && opening.tentative != null) {
+            drop(network);
+        }
+        if (open.remove(network) == null) {
+            return;
+        }
+        if (ledger.own(network) == null) {
+            withdraw(network);
+        } else if (!remoteRecords.containsKey(network)) {
+            drop(network);
+        } else {
+            // other nodes still use the network, so this node keeps allocating its addresses
+            unusedSince.remove(network);
+        }
+        tick(now);
+    }
+
+    /** Returns the name of the node that allocates the network's addresses, or null if it is unknown. */
+    @Nullable
+    String ownerOf(String network) {
+        Open here = open.get(network);
+        NetworkRecord record = here != null ? here.record() : ledger.own(network);
+        return record == null ? null : record.owner();
+    }
+
+    /** Returns whether this node allocates the network's addresses, according to its current view of the cluster. */
+    boolean isOwn(String network) {
+        return ledger.own(network) != null && self.equals(ownerOf(network));
+    }
+
+    /**
+     * Returns whether this node may allocate new addresses in the network. It must own the network, and must have
+     * waited long enough for gossip to deliver any older definition of the network.
+     */
+    boolean mayAllocate(String network, long now) {
+        if (!isOwn(network) || !knowsCluster(now)) {
+            return false;
+        }
+        Open here = open.get(network);
+        return here == null || cluster.others() == 0 || now - here.since() >= times.settleNanos();
+    }
+
+    /**
+     * Returns the networks whose VNI conflicts with an older network, each mapped to an error message. These networks
+     * cannot accept new endpoints.
+     */
+    Map<String, String> conflicts() {
+        var conflicts = new HashMap<String, String>();
+        open.forEach((name, here) -> {
+            for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
+                if (!here.isVniExplicit() && hasSameVni(name, here.record(), other)) {
+                    conflicts.put(
+                            name,
+                            "its VNI " + here.record().vni() + " is also used by the older network \"" + other.getKey()
+                                    + "\" of node " + other.getValue().owner()
+                                    + ": close the network and open it again to get another VNI");
+                }
+            }
+        });
+        return conflicts;
+    }
+
+    private static boolean hasSameVni(String name, NetworkRecord own, Map.Entry<String, NetworkRecord> other) {
+        return !other.getKey().equals(name)
+                && other.getValue().vni().equals(own.vni())
+                && other.getValue().isOlderThan(own);
+    }
+
+    /** Returns whether the node's view of the cluster is presumed complete. */
+    boolean knowsCluster(long now) {
+        if (times.isStandalone()) {
+            return true;
+        }
+        long age = now - times.startedAt();
+        boolean hasJoined = joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
+        return hasJoined || age >= (times.hasSeeds() ? times.timeoutNanos() : times.settleNanos());
+    }
+
+    // Periodic work.
+
+    /** Returns whether a network is waiting to be opened. */
+    boolean hasPendingJoins() {
+        return !pendingJoins.isEmpty();
+    }
+
+    void tick(long now) {
+        if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
+            joinedAt = now;
+        }
+        readAnnouncements();
+        for (PendingJoin opening : List.copyOf(pendingJoins.values())) {
+            proceed(opening, now);
+        }
+        for (String network : List.copyOf(open.keySet())) {
+            adoptOlderDefinition(network, now);
+        }
+        removeUnused(now);
+    }
+
+    /** Reads the network definitions that other nodes announce, and keeps the oldest definition of each network. */
+    @SuppressWarnings(
+            // the same snapshot instance is returned until a row changes, so an identity comparison is sufficient
+            "ReferenceEquality")
+    private void readAnnouncements() {
+        Collection<Row> rows = cluster.networks();
+        if (rows == lastSnapshot) {
+            return;
+        }
+        lastSnapshot = rows;
+        remoteRecords.clear();
+        for (Row row : rows) {
+            if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
+                NetworkRecord.decode(row.value())
+                        .ifPresent(record ->
+                                remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two));
+            }
+        }
+        remoteRecords.forEach((network, record) -> {
+            boolean isOther = ledger.own(network) == null && !open.containsKey(network);
+            if (isOther) {
+                ledger.learn(network, record); // this also recovers the node's own networks if its state file was lost
+            }
+        });
+    }
+
+    private void proceed(PendingJoin opening, long now) {
+        String name = opening.requested.name();
+        NetworkRecord tentative = opening.tentative;
+        NetworkRecord oldest = older(remoteRecords.get(name), tentative == null ? ledger.own(name) : tentative);
+        if (oldest == null && (opening.requested.isWhole() || knowsCluster(now))) {
+            // No node currently announces the network, so fall back to the definition stored in the ledger.
+            oldest = ledger.networks().get(name);
+        }
+        if (tentative == null) {
+            begin(opening, oldest, now);
+        } else if (oldest != null && !oldest.equals(tentative)) {
+            drop(name);
+            opening.tentative = null;
+            begin(opening, oldest, now);
+        } else if (hasConflict(opening.requested, tentative)) {
+            drop(name);
+            // the conflicting network is now in the ledger, so the next attempt picks a different VNI or subnet
+            opening.tentative = null;
+        } else if (cluster.others() == 0 || now - opening.announcedAt >= times.settleNanos()) {
+            finish(opening, tentative, now);
+        }
+    }
+
+    private static @Nullable NetworkRecord older(@Nullable NetworkRecord one, @Nullable NetworkRecord other) {
+        if (one == null || other == null) {
+            return one == null ? other : one;
+        }
+        return one.isOlderThan(other) ? one : other;
+    }
+
+    private void begin(PendingJoin opening, @Nullable NetworkRecord existing, long now) {
+        NetworkSpec requested = opening.requested;
+        if (existing != null) {
+            String mismatch = mismatch(requested, opening.options, existing);
+            if (mismatch == null) {
+                finish(opening, existing, now);
+                return;
+            }
+            if (!requested.isWhole() && remoteRecords.containsKey(requested.name())) {
+                fail(opening, mismatch);
+                return;
+            }
+            warnOnce(
+                    requested.name() + " by hand",
+                    "network {} {}; the local network keeps its configuration and stays separate",
+                    requested.name(),
+                    mismatch);
+        } else if (!requested.isWhole() && !knowsCluster(now)) {
+            return;
+        }
+        switch (ledger.create(requested, opening.options)) {
+            case Granted<NetworkRecord>(NetworkRecord created)
+            when requested.isWhole() -> finish(opening, created, now);
+            case Granted<NetworkRecord>(NetworkRecord created) -> {
+                opening.tentative = created;
+                opening.announcedAt = now;
+                announce(requested.name(), created);
+                if (cluster.others() == 0) {
+                    finish(opening, created, now);
+                }
+            }
+            case Refused<NetworkRecord>(Refusal reason) -> fail(opening, reason.message());
+        }
+    }
+
+    /** Describes how an existing network differs from the requested one, or returns null if it matches. */
+    private static @Nullable String mismatch(NetworkSpec requested, NetworkOptions options, NetworkRecord existing) {
+        boolean isVni = requested.vni() == null || existing.vni().equals(requested.vni());
+        boolean areSubnets =
+                requested.subnets().isEmpty() || Set.copyOf(requested.subnets()).equals(Set.copyOf(existing.subnets()));
+        boolean isEncryption = requested.isWhole()
+                ? requested.isEncrypted() == existing.isEncrypted()
+                : !requested.isEncrypted() || existing.isEncrypted();
+        boolean isInternal = requested.isWhole() || !requested.isInternal() || existing.isInternal();
+        boolean isMulticast = requested.isWhole() || !options.hasMulticast() || existing.hasMulticast();
+        if (isVni && areSubnets && isEncryption && isInternal && isMulticast) {
+            return null;
+        }
+        return "already exists with " + existing.describe() + ", but the request specifies:"
+                + (requested.vni() == null ? "" : " VNI " + requested.vni() + ",")
+                + (requested.subnets().isEmpty() ? "" : " " + requested.subnets() + ",")
+                + (requested.isEncrypted() ? " encrypted" : " not encrypted")
+                + (requested.isInternal() ? ", internal" : "")
+                + (options.hasMulticast() ? ", multicast" : "");
+    }
+
+    private void finish(PendingJoin opening, NetworkRecord record, long now) {
+        String name = opening.requested.name();
+        pendingJoins.remove(name);
+        ledger.learn(name, record);
+        open.put(name, new Open(record, now, opening.requested.vni() != null));
+        announce(name, record);
+        outbox.addResult(
+                file -> isCovered(file, name, record),
+                () -> opening.done.accept(new Outcome.Opened(record)),
+                failure -> opening.done.accept(new Outcome.Refused("cannot be created: " + failure.getMessage())));
+    }
+
+    private void fail(PendingJoin opening, String reason) {
+        pendingJoins.remove(opening.requested.name());
+        outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
+    }
+
+    /** Returns whether an older network conflicts with an automatically allocated VNI or subnet. */
+    private boolean hasConflict(NetworkSpec requested, NetworkRecord tentative) {
+        return remoteRecords.entrySet().stream()
+                .filter(other -> !other.getKey().equals(requested.name()))
+                .map(Map.Entry::getValue)
+                .anyMatch(other -> other.isOlderThan(tentative)
+                        && (requested.vni() == null && other.vni().equals(tentative.vni())
+                                || requested.subnets().isEmpty() && other.overlaps(tentative)));
+    }
+
+    private void adoptOlderDefinition(String name, long now) {
+        Open here = open.get(name);
+        NetworkRecord oldest = remoteRecords.get(name);
+        if (here == null) {
+            return;
+        }
+        if (oldest != null && oldest.isOlderThan(here.record())) {
+            if (oldest.isCompatibleWith(here.record())) {
+                ledger.learn(name, oldest);
+                open.put(name, new Open(oldest, now, here.isVniExplicit()));
+                announce(name, oldest);
+            } else {
+                warnOnce(
+                        name + " twice " + oldest.owner(),
+                        "there are two networks {}: the local one is newer ({}), and stays separate until it is closed and opened again",
+                        name,
+                        here.record().describe() + "; the older one: " + oldest.describe());
+            }
+        }
+        for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
+            if (hasSameVni(name, here.record(), other)) {
+                warnOnce(
+                        name + " VNI " + other.getKey(),
+                        "network {} has the same VNI as the older network {}",
+                        name,
+                        other.getKey() + " (" + other.getValue().describe() + ")");
+            }
+        }
+    }
+
+    /** Removes networks that have been unused by all known nodes for longer than the reclamation period. */
+    private void removeUnused(long now) {
+        for (String network : List.copyOf(ledger.networks().keySet())) {
+            boolean isUsed = open.containsKey(network)
+                    || pendingJoins.containsKey(network)
+                    || remoteRecords.containsKey(network);
+            if (isUsed) {
+                unusedSince.remove(network);
+            } else if (now - unusedSince.computeIfAbsent(network, _ -> now) >= times.reclaimNanos()) {
+                drop(network);
+            }
+        }
+    }
+
+    private void drop(String network) {
+        unusedSince.remove(network);
+        ledger.removeNetwork(network);
+        withdraw(network);
+    }
+
+    private void announce(String network, NetworkRecord record) {
+        if (!record.equals(announced.put(network, record))) {
+            outbox.add(file -> isCovered(file, network, record), () -> {
+                // If the disk was full, this announcement was deferred and may have been superseded in the meantime.
+                if (record.equals(announced.get(network))) {
+                    cluster.announce(network, record);
+                }
+            });
+        }
+    }
+
+    private void withdraw(String network) {
+        if (announced.remove(network) != null) {
+            outbox.add(() -> cluster.withdraw(network));
+        }
+    }
+
+    /**
+     * Returns whether it is safe to announce a network definition, given what the state file contains. The network's
+     * owner node must persist the definition first. Other nodes need not, because they relearn it through gossip after
+     * a restart.
+     */
+    private boolean isCovered(StoredAllocations file, String network, NetworkRecord record) {
+        return !record.owner().equals(self) || file.has(network, record);
+    }
+
+    private void warnOnce(String what, String text, String network, String more) {
+        if (warned.isNew(what)) {
+            LOG.warn("node " + self + ": " + text, network, more);
+        }
+    }
+}

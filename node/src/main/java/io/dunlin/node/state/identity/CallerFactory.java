@@ -1,0 +1,23 @@
+package io.dunlin.node.state.identity;
+
+import io.dunlin.node.Caller;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
+
+/** Creates the {@link Caller}s of one network. Their constructor is not public, because it is not part of the API. */
+@FunctionalInterface
+public interface CallerFactory {
+    /**
+     * Creates a caller.
+     *
+     * @param isGranted whether the identity is verified, provided that the network is encrypted
+     */
+    Caller create(
+            String endpoint,
+            String node,
+            List<String> services,
+            Map<String, String> labels,
+            List<IpAddress> addresses,
+            boolean isGranted);
+}

@@ -1,0 +1,113 @@
+package io.dunlin.node.state.identity;
+
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Maintains a node's {@link IdentityTable}.
+ * <ol>
+ *   <li>Changes are collected as they happen: {@link #entered} and {@link #left} report local and static endpoints,
+ *       {@link #setLabels} reports the labels of services, and {@link GossipedPeers} tracks gossiped endpoints.
+ *   <li>{@link #publish} resolves each affected address in the same way as its route, and publishes a new snapshot.
+ *   <li>The node then publishes the routes. A packet that passes the source address check therefore never comes from
+ *       an endpoint that the table does not know yet.
+ * </ol>
+ *
+ * <p>In a swarm, announcements arrive here after the allocation filter, and the same {@link Allocations} say who
+ * vouches for each identity. Local endpoints get the identity that other nodes see. Guarded by the node's lock, except that any thread may call {@link #snapshot}.
+ */
+public final class Identities implements GossipedPeers.EndpointWatcher {
+    private final Map<Vni, NetworkIdentities> networks = new HashMap<>();
+
+    /** Written under the node's lock; workers and callers read it without the lock. */
+    private volatile IdentityTable table = IdentityTable.EMPTY;
+
+    private Admissions admissions = Admissions.UNCHECKED;
+
+    /** Returns the current snapshot. Thread-safe and lock-free. */
+    public IdentityTable snapshot() {
+        return table;
+    }
+
+    /** Registers a network that this node has attached to. The next {@link #publish} adds its known endpoints. */
+    public void opened(Vni vni, GossipedPeers.Addresses addresses, CallerFactory callers) {
+        networks.put(vni, new NetworkIdentities(vni, addresses, callers));
+    }
+
+    /** Unregisters a network that this node is leaving, and removes its identities immediately. */
+    public void closed(Vni vni) {
+        NetworkIdentities network = networks.remove(vni);
+        if (network != null) {
+            AddressMap.Edit<Identity> edit = table.edit();
+            network.removeAll(edit);
+            table = new IdentityTable(edit.commit());
+        }
+    }
+
+    /**
+     * Replaces the allocations of a swarm. The allocation filter then passes on the gossiped endpoints that they affect.
+     *
+     * @param filtering the allocations that the filter applies from now on
+     * @param latest returns the newest allocations, without blocking
+     */
+    public void setAllocations(String self, Allocations filtering, Supplier<Allocations> latest) {
+        Allocations before = admissions.filtering();
+        admissions = new Admissions(filtering, latest);
+        if (filtering.requiresVerified() != before.requiresVerified()) {
+            networks.values().forEach(NetworkIdentities::allChanged);
+        } else if (!filtering.agreesOnEndpoints(before, self)) {
+            networks.values().forEach(NetworkIdentities::ownChanged);
+        }
+    }
+
+    /** Adds a local or static endpoint of an open network. */
+    @Override
+    public void entered(Claim claim) {
+        network(claim.endpoint().vni()).addOwn(claim);
+    }
+
+    /** Removes a local or static endpoint of an open network. */
+    @Override
+    public void left(Claim claim) {
+        network(claim.endpoint().vni()).removeOwn(claim);
+    }
+
+    /**
+     * Replaces the labels that the backends of a service inherit in an open network. The service need not exist, and an
+     * empty map removes its labels.
+     */
+    public void setLabels(Vni vni, String service, Map<String, String> labels) {
+        network(vni).setLabels(service, labels);
+    }
+
+    /** Publishes the pending changes. Must be called before {@link GossipedPeers#writeRoutes}, which clears them. */
+    public void publish(GossipedPeers peers) {
+        peers.forEachChange((vni, address) -> {
+            NetworkIdentities network = networks.get(vni);
+            if (network != null) {
+                network.changed(address);
+            }
+        });
+        if (networks.values().stream().anyMatch(NetworkIdentities::hasChanges)) {
+            AddressMap.Edit<Identity> edit = table.edit();
+            boolean isModified = false;
+            for (NetworkIdentities network : networks.values()) {
+                isModified |= network.write(edit, peers, admissions);
+            }
+            if (isModified) {
+                table = new IdentityTable(edit.commit());
+            }
+        }
+    }
+
+    private NetworkIdentities network(Vni vni) {
+        return Objects.requireNonNull(networks.get(vni), () -> "VNI " + vni + " is not open");
+    }
+}

@@ -1,0 +1,167 @@
+package io.dunlin.node.state.identity;
+
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.Caller;
+import io.dunlin.node.managers.Admission;
+import io.dunlin.node.managers.Admission.Authority;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
+final class NetworkIdentities {
+    private final Vni vni;
+    private final GossipedPeers.Addresses addresses;
+    private final CallerFactory callers;
+
+    /** The local and static endpoints, which take precedence over gossiped ones. */
+    private final Map<IpAddress, Claim> own = new HashMap<>();
+
+    private final Map<String, LabelSet> labelsByService = new HashMap<>();
+
+    /** This network's part of the table, which cannot be iterated by network. */
+    private final Map<IpAddress, Identity> published = new HashMap<>();
+
+    // These two sets are replaced instead of cleared, because a HashSet keeps the capacity of its largest burst.
+    private Set<IpAddress> changed = new HashSet<>();
+    private Set<String> relabeled = new HashSet<>();
+
+    NetworkIdentities(Vni vni, GossipedPeers.Addresses addresses, CallerFactory callers) {
+        this.vni = vni;
+        this.addresses = addresses;
+        this.callers = callers;
+    }
+
+    void addOwn(Claim claim) {
+        for (IpAddress address : claim.endpoint().addresses()) {
+            own.put(address, claim);
+            changed.add(address);
+        }
+    }
+
+    void removeOwn(Claim claim) {
+        for (IpAddress address : claim.endpoint().addresses()) {
+            own.remove(address);
+            changed.add(address);
+        }
+    }
+
+    void changed(IpAddress address) {
+        changed.add(address);
+    }
+
+    void ownChanged() {
+        changed.addAll(own.keySet());
+    }
+
+    void allChanged() {
+        changed.addAll(published.keySet());
+    }
+
+    void setLabels(String service, Map<String, String> labels) {
+        String name = service.toLowerCase(Locale.ROOT);
+        if (!labels.equals(labelsByService.getOrDefault(name, LabelSet.EMPTY).map())) {
+            labelsByService.compute(name, (_, _) -> labels.isEmpty() ? null : LabelSet.of(labels));
+            relabeled.add(name);
+        }
+    }
+
+    boolean hasChanges() {
+        return !changed.isEmpty() || !relabeled.isEmpty();
+    }
+
+    /** Writes the identities that have changed since the previous call, and returns whether there were any. */
+    boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers, Admissions admissions) {
+        if (!relabeled.isEmpty()) {
+            published.forEach((address, identity) -> {
+                if (!Collections.disjoint(relabeled, identity.services())) {
+                    changed.add(address);
+                }
+            });
+            relabeled = new HashSet<>();
+        }
+        boolean isModified = false;
+        for (IpAddress address : changed) {
+            Claim claim = claimant(address, peers);
+            Identity identity = claim == null ? null : identityOf(claim, own.containsKey(address), admissions);
+            isModified |= replace(table, address, identity);
+        }
+        changed = new HashSet<>();
+        return isModified;
+    }
+
+    void removeAll(AddressMap.Edit<Identity> table) {
+        published.keySet().forEach(address -> table.remove(vni.value(), address.high(), address.low()));
+    }
+
+    private boolean replace(AddressMap.Edit<Identity> table, IpAddress address, @Nullable Identity identity) {
+        if (Objects.equals(identity, published.get(address))) {
+            return false;
+        }
+        if (identity == null) {
+            published.remove(address);
+            table.remove(vni.value(), address.high(), address.low());
+        } else {
+            published.put(address, identity);
+            table.put(vni.value(), address.high(), address.low(), identity);
+        }
+        return true;
+    }
+
+    /** Returns the endpoint that the address is routed to, or null if there is none. */
+    private @Nullable Claim claimant(IpAddress address, GossipedPeers peers) {
+        Claim claim = own.get(address);
+        return claim != null ? claim : peers.routedClaim(vni, address);
+    }
+
+    /**
+     * Returns the identity of an endpoint, reusing the published instance if nothing has changed. Returns null if
+     * another node announced an invalid name, which must not reach logs and applications.
+     */
+    private @Nullable Identity identityOf(Claim claim, boolean isOwn, Admissions admissions) {
+        String name = RowKey.name(claim.key());
+        if (!LegalName.isLegal(name) || !claim.owner().isEmpty() && !LegalName.isLegal(claim.owner())) {
+            return null;
+        }
+        Identity current =
+                claim.isIngress() ? Identity.ofIngress(name, claim.owner()) : workload(claim, isOwn, admissions);
+        for (IpAddress address : claim.endpoint().addresses()) {
+            Identity existing = published.get(address);
+            if (existing != null && existing.isEquivalentTo(current)) {
+                return existing;
+            }
+        }
+        return current;
+    }
+
+    private Identity workload(Claim claim, boolean isOwn, Admissions admissions) {
+        Admission admitted = isOwn ? admissions.ofOwn(claim) : admissions.ofGossiped(claim);
+        List<String> services = admitted.services().stream()
+                .map(service -> service.toLowerCase(Locale.ROOT))
+                .distinct()
+                .toList();
+        List<IpAddress> assignable =
+                claim.endpoint().addresses().stream().filter(addresses::admits).toList();
+        // The labels of a service override the endpoint's own, and those of an earlier service those of a later one.
+        LabelSet labels = LabelSet.of(admitted.labels());
+        for (String service : services.reversed()) {
+            labels = labels.overriddenBy(labelsByService.getOrDefault(service, LabelSet.EMPTY));
+        }
+        boolean isGranted = admitted.authority() != Authority.NODE && (isOwn || admitted.isSigned());
+        Caller caller = callers.create(admitted.name(), claim.owner(), services, labels.map(), assignable, isGranted);
+        boolean isTrusted = caller.isVerified() || !admissions.filtering().requiresVerified();
+        return Identity.of(caller, labels, isTrusted, isTrusted && admitted.authority() != Authority.TOKEN);
+    }
+}

@@ -1,0 +1,70 @@
+package io.dunlin.node.state.multicast;
+
+import io.dunlin.node.background.Agent;
+import io.dunlin.node.background.ErrorLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The IGMP and MLD snooper and querier of a node (RFC 4541). It applies the reports that the workers intercept, and
+ * queries each endpoint periodically, so that a lost report or leave is repaired. It has a thread of its own, because a
+ * worker must not wait for the {@link GroupDirectory}. Thread-safe.
+ */
+public final class GroupSnooper {
+    private static final Duration TIMER_INTERVAL = Duration.ofSeconds(1);
+
+    private final GroupDirectory directory;
+    private final BiConsumer<GroupMember, byte[]> sender;
+    private final LongSupplier nanoClock;
+    private final Agent<Report> agent;
+
+    private record Report(GroupMember member, List<MembershipReport.Change> changes) {}
+
+    /**
+     * Creates a snooper, whose thread starts with {@link #start}.
+     *
+     * @param sender delivers an IP packet to an endpoint, without blocking
+     */
+    public GroupSnooper(
+            String node,
+            GroupDirectory directory,
+            BiConsumer<GroupMember, byte[]> sender,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        this.directory = directory;
+        this.sender = sender;
+        this.nanoClock = nanoClock;
+        this.agent =
+                new Agent<>("multicast groups", Agent.thread("dunlin-groups-" + node), this::apply, () -> {}, errors);
+    }
+
+    public void start() {
+        agent.repeat(TIMER_INTERVAL, this::runTimers);
+    }
+
+    /** Queues a report. Does not block. */
+    public void submit(GroupMember member, List<MembershipReport.Change> changes) {
+        agent.submit(new Report(member, changes));
+    }
+
+    private void apply(Report report) {
+        directory.report(report.member(), report.changes(), nanoClock.getAsLong());
+    }
+
+    void runTimers() {
+        for (GroupMember member : directory.runTimers(nanoClock.getAsLong())) {
+            if (member.address(true) != null) {
+                sender.accept(member, MembershipQuery.igmp());
+            }
+            if (member.address(false) != null) {
+                sender.accept(member, MembershipQuery.mld());
+            }
+        }
+    }
+
+    public void stop() {
+        agent.stop();
+    }
+}

@@ -1,0 +1,39 @@
+package io.dunlin.node.state.peers;
+
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.RowKey;
+import java.util.Comparator;
+
+/**
+ * A remote endpoint announced through gossip. By announcing an endpoint, a node claims the endpoint's addresses.
+ *
+ * @param isRetained whether the announcing node has failed, and the endpoint is only being retained
+ * @param generation the gossip generation of the announcing node
+ * @param owner the node that hosts the endpoint
+ * @param key the key of the gossip table row
+ */
+public record Claim(boolean isRetained, long generation, String owner, String key, EndpointRecord endpoint) {
+    /**
+     * Orders endpoints that claim the same address by priority: live nodes before failed nodes, and then the oldest
+     * gossip generation first. The order depends only on announced values, so all nodes agree on it. Arrival order
+     * could not be used, because a node that joins later receives all announcements at once.
+     */
+    public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isRetained)
+            .thenComparingLong(Claim::generation)
+            .thenComparing(Claim::owner)
+            .thenComparing(Claim::key);
+
+    public Claim retained() {
+        return new Claim(true, generation, owner, key, endpoint);
+    }
+
+    /** Returns whether this is its node's ingress endpoint, which connects on behalf of clients of published ports. */
+    public boolean isIngress() {
+        return !owner.isEmpty() && RowKey.name(key).equalsIgnoreCase(EndpointRecord.ingressName(owner));
+    }
+
+    /** Returns whether the two endpoints are announced by different nodes, neither of which has failed. */
+    boolean conflictsWith(Claim other) {
+        return !isRetained && !other.isRetained && !owner.equals(other.owner);
+    }
+}

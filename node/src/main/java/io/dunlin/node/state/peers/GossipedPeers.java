@@ -1,0 +1,482 @@
+package io.dunlin.node.state.peers;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.ClusterStats;
+import io.dunlin.node.background.LogOnce;
+import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #put} and {@link #remove} process changes
+ * to the gossip tables, and {@link #writeRoutes} updates the affected routes. Guarded by the node's lock.
+ * <ul>
+ *   <li>A route requires two announcements from the same node: the node record, which has the VTEP, and the endpoint
+ *       record.
+ *   <li>Local and statically configured endpoints take precedence over gossiped ones.
+ *   <li>If several nodes claim an address, the one with the oldest generation wins, with ties broken by name, so all
+ *       nodes agree. When it releases the address, the next claimant takes over.
+ *   <li>The routes of a failed node are retained, because only the control plane may be partitioned while the data path
+ *       still works. A live node's claim to an address, however, takes precedence over that of a failed node.
+ * </ul>
+ */
+public final class GossipedPeers implements RowConsumer {
+    private static final PrintableLog LOG = PrintableLog.of(GossipedPeers.class);
+
+    private final String localName;
+    private final PeerVteps vteps;
+    private final EndpointWatcher watcher;
+
+    private final Map<String, Peer> peers = new HashMap<>();
+    private final AddressClaims claims = new AddressClaims();
+    private final Map<Vni, Addresses> networks = new HashMap<>();
+    private final Set<NetworkAddress> changed = new LinkedHashSet<>();
+    private final LogOnce warned = new LogOnce();
+    private final RejectionLog rejections;
+    private final MembershipLog membershipLog;
+    private long conflicts;
+
+    /** Reports which addresses of a network are assignable, and which are in use on this node. */
+    public interface Addresses {
+        /** Returns whether the address can be assigned to an endpoint of this network. */
+        boolean admits(IpAddress address);
+
+        /** Returns whether a local or statically configured endpoint uses the address. */
+        boolean isTaken(IpAddress address);
+    }
+
+    /** A listener for endpoints behind other VTEPs. Called under the node's lock. */
+    public interface EndpointWatcher {
+        /**
+         * Called when a remote endpoint is added or its announcement changes. The endpoint's node always has a usable
+         * VTEP address, but that node may have failed since the announcement.
+         */
+        void entered(Claim claim);
+
+        void left(Claim claim);
+    }
+
+    private record NetworkAddress(Vni vni, IpAddress address) {}
+
+    /** A node that has announced itself or an endpoint. */
+    private static final class Peer {
+        /** The node's VTEP address, or null if the node has not announced a usable address. */
+        @Nullable
+        IpAddress vtep;
+
+        /**
+         * Whether the node has failed, in which case gossip has removed its announcement but its routes are retained.
+         */
+        boolean hasFailed;
+
+        final PeerClaims endpoints = new PeerClaims();
+    }
+
+    /**
+     * Creates an empty view of the other nodes.
+     *
+     * @param localName this node's name; its own announcements are ignored
+     */
+    public GossipedPeers(String localName, PeerVteps vteps, RejectionLog rejections, EndpointWatcher watcher) {
+        this.rejections = rejections;
+        this.watcher = watcher;
+        this.localName = localName;
+        this.membershipLog = new MembershipLog(localName);
+        this.vteps = vteps;
+    }
+
+    // Changes from the gossip tables.
+
+    @Override
+    public String self() {
+        return localName;
+    }
+
+    @Override
+    public void put(Row row) {
+        Peer peer = peers.computeIfAbsent(row.owner(), _ -> new Peer());
+        if (row.table().equals(NodeRecord.TABLE)) {
+            if (row.key().equals(row.owner())) {
+                boolean wasHeld = peer.hasFailed;
+                boolean wasKnown = peer.vtep != null;
+                peer.hasFailed = false;
+                setVtep(peer, vteps.announced(row));
+                if (peer.vtep != null && (wasHeld || !wasKnown)) {
+                    membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
+                }
+            } else {
+                rejections.reject(
+                        ClusterStats.Refusal.KEY,
+                        row.owner(),
+                        "the node row \"" + row.key() + "\" belongs to another node");
+            }
+        } else {
+            replace(peer, row.key(), claimIn(row));
+        }
+        removeIfEmpty(row.owner(), peer);
+    }
+
+    @Override
+    public void remove(Row row, boolean hasFailed) {
+        Peer peer = peers.get(row.owner());
+        if (peer == null) {
+            vteps.forget(row.owner()); // Its node record was rejected, and it has no endpoints.
+            return;
+        }
+        if (!row.table().equals(NodeRecord.TABLE)) {
+            Claim before = peer.endpoints.get(row.key());
+            replace(peer, row.key(), hasFailed && before != null ? before.retained() : null);
+        } else if (row.key().equals(row.owner())) {
+            peer.hasFailed = hasFailed;
+            membershipLog.add(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
+            if (hasFailed) {
+                vteps.failed(row.owner());
+            } else {
+                vteps.forget(row.owner());
+                setVtep(peer, null);
+            }
+        }
+        removeIfEmpty(row.owner(), peer);
+    }
+
+    @Override
+    public void discardRetained(String table, String owner) {
+        Peer peer = peers.get(owner);
+        if (peer == null) {
+            return;
+        }
+        if (table.equals(EndpointRecord.TABLE)) {
+            for (Claim claim : List.copyOf(peer.endpoints.values())) {
+                if (claim.isRetained()) {
+                    replace(peer, claim.key(), null);
+                }
+            }
+        } else if (peer.hasFailed) {
+            peer.hasFailed = false;
+            vteps.forget(owner);
+            setVtep(peer, null);
+        }
+        removeIfEmpty(owner, peer);
+    }
+
+    /** Returns a node's VTEP address, or null if the node has not announced a usable address. */
+    @Nullable
+    public IpAddress vtepOf(String owner) {
+        Peer peer = peers.get(owner);
+        return peer == null ? null : peer.vtep;
+    }
+
+    /** Returns the name of the live node that has a VTEP address. */
+    public Optional<String> nodeAt(IpAddress vtep) {
+        return peers.entrySet().stream()
+                .filter(each -> vtep.equals(each.getValue().vtep) && !each.getValue().hasFailed)
+                .map(Map.Entry::getKey)
+                .findAny();
+    }
+
+    /** Returns the state that determines the peers' VTEP addresses. */
+    public PeerVteps vteps() {
+        return vteps;
+    }
+
+    private void removeIfEmpty(String owner, Peer peer) {
+        if (peer.vtep == null && peer.endpoints.isEmpty()) {
+            peers.remove(owner);
+        }
+    }
+
+    private @Nullable Claim claimIn(Row row) {
+        EndpointRecord endpoint = rejections.decode(row, "endpoint", EndpointRecord::decode);
+        if (endpoint == null) {
+            return null;
+        }
+        if (!RowKey.isOf(endpoint.vni(), row.key())) {
+            rejections.reject(
+                    ClusterStats.Refusal.KEY,
+                    row.owner(),
+                    "the endpoint row \"" + row.key() + "\" contains a record for VNI " + endpoint.vni());
+            return null;
+        }
+        return new Claim(false, row.generation(), row.owner(), row.key(), endpoint);
+    }
+
+    private void setVtep(Peer peer, @Nullable IpAddress vtep) {
+        if (vtep == null ? peer.vtep == null : vtep.equals(peer.vtep)) {
+            return;
+        }
+        if (peer.vtep != null) {
+            peer.endpoints.values().forEach(this::withdraw);
+        }
+        peer.vtep = vtep;
+        if (vtep != null) {
+            peer.endpoints.values().forEach(this::enter);
+        }
+    }
+
+    private void replace(Peer peer, String key, @Nullable Claim claim) {
+        Claim before = peer.endpoints.replace(key, claim);
+        if (peer.vtep == null) {
+            return;
+        }
+        if (before != null) {
+            withdraw(before);
+        }
+        if (claim != null) {
+            enter(claim);
+        }
+    }
+
+    private void withdraw(Claim claim) {
+        watcher.left(claim);
+        for (IpAddress address : claim.endpoint().addresses()) {
+            claims.remove(address, claim);
+            changed.add(new NetworkAddress(claim.endpoint().vni(), address));
+        }
+    }
+
+    private void enter(Claim claim) {
+        watcher.entered(claim);
+        Vni vni = claim.endpoint().vni();
+        Addresses network = networks.get(vni);
+        for (IpAddress address : claim.endpoint().addresses()) {
+            Claim conflicting = claims.add(address, claim);
+            if (conflicting != null) {
+                conflict(vni, address, conflicting.owner(), claim.owner());
+            }
+            changed.add(new NetworkAddress(vni, address));
+            if (network != null) {
+                validate(network, vni, address, claim);
+            }
+        }
+    }
+
+    private void validate(Addresses network, Vni vni, IpAddress address, Claim claim) {
+        if (!network.admits(address)) {
+            rejections.reject(
+                    ClusterStats.Refusal.ADDRESS,
+                    claim.owner(),
+                    "its endpoint \"" + claim.key() + "\" has the address " + address
+                            + ", which is not assignable in VNI " + vni);
+        } else if (!claim.isRetained() && network.isTaken(address)) {
+            conflict(vni, address, localName, claim.owner());
+        }
+    }
+
+    // Changes from the local node.
+
+    /**
+     * Registers a network that this node has attached to. Routes to the remote endpoints already known in that network
+     * are added by the next {@link #writeRoutes}.
+     */
+    public void opened(Vni vni, Addresses network) {
+        networks.put(vni, network);
+        claims.of(vni).forEach((address, claimants) -> {
+            changed.add(new NetworkAddress(vni, address));
+            claimants.forEach(claim -> validate(network, vni, address, claim));
+        });
+    }
+
+    /**
+     * Unregisters a network that this node is leaving. The caller must first write any pending route changes to the
+     * forwarding table.
+     *
+     * @return a forwarding table edit that removes the network's gossiped routes
+     */
+    public Consumer<ForwardingTable.Edit> closed(Vni vni) {
+        Addresses network = networks.remove(vni);
+        List<IpAddress> routed = network == null
+                ? List.of()
+                : claims.of(vni).keySet().stream()
+                        .filter(address -> network.admits(address) && !network.isTaken(address))
+                        .toList();
+        return table -> routed.forEach(address -> table.removeRoute(vni, address));
+    }
+
+    /**
+     * Records that a local or statically configured endpoint now uses these addresses, and counts a conflict for each
+     * address that a live node also claims.
+     */
+    public void taken(Vni vni, List<IpAddress> addresses) {
+        for (IpAddress address : addresses) {
+            Claim best = claims.best(vni, address);
+            if (best != null) {
+                changed.add(new NetworkAddress(vni, address));
+            }
+            if (best != null && !best.isRetained()) {
+                conflict(vni, address, localName, best.owner());
+            }
+        }
+    }
+
+    /** Returns whether another node claims the address. */
+    public boolean isClaimed(Vni vni, IpAddress address) {
+        return claims.best(vni, address) != null;
+    }
+
+    /** Returns whether a local or static endpoint has the address, or a node that has not failed claims it. */
+    public boolean isLive(Vni vni, IpAddress address) {
+        Addresses network = networks.get(vni);
+        Claim best = claims.best(vni, address);
+        return network != null && network.isTaken(address) || best != null && !best.isRetained();
+    }
+
+    /**
+     * Records that local addresses were released. If another node claims one of them, the next {@link #writeRoutes}
+     * routes the address to that node.
+     */
+    public void released(Vni vni, List<IpAddress> addresses) {
+        addresses.forEach(address -> changed.add(new NetworkAddress(vni, address)));
+    }
+
+    MembershipLog membershipLog() {
+        return membershipLog;
+    }
+
+    /** Logs the membership changes since the previous call. */
+    public void logMembershipChanges() {
+        membershipLog.flush();
+    }
+
+    /** Returns whether any route changes have not yet been written to the forwarding table. */
+    public boolean hasChanges() {
+        return !changed.isEmpty();
+    }
+
+    /** Passes each address whose route may have changed since the previous {@link #writeRoutes} to the action. */
+    public void forEachChange(BiConsumer<Vni, IpAddress> action) {
+        changed.forEach(each -> action.accept(each.vni(), each.address()));
+    }
+
+    /** Returns the gossiped endpoint that an address is routed to, or null if there is none. */
+    public @Nullable Claim routedClaim(Vni vni, IpAddress address) {
+        return isRoutedByGossip(vni, address) ? claims.best(vni, address) : null;
+    }
+
+    private boolean isRoutedByGossip(Vni vni, IpAddress address) {
+        Addresses network = networks.get(vni);
+        return network != null && network.admits(address) && !network.isTaken(address);
+    }
+
+    /** Writes the routes that have changed since the previous call. */
+    public void writeRoutes(ForwardingTable.Edit table) {
+        for (NetworkAddress networkAddress : changed) {
+            if (!isRoutedByGossip(networkAddress.vni(), networkAddress.address())) {
+                continue;
+            }
+            Route.Remote route = route(networkAddress);
+            if (route == null) {
+                table.removeRoute(networkAddress.vni(), networkAddress.address());
+            } else {
+                table.putRoute(networkAddress.vni(), networkAddress.address(), route);
+            }
+        }
+        changed.clear();
+    }
+
+    private Route.@Nullable Remote route(NetworkAddress networkAddress) {
+        Claim best = claims.best(networkAddress.vni(), networkAddress.address());
+        Peer peer = best == null ? null : peers.get(best.owner());
+        if (best == null || peer == null || peer.vtep == null) {
+            return null;
+        }
+        return new Route.Remote(peer.vtep, best.endpoint().mac());
+    }
+
+    /**
+     * A node with a known VTEP address, including a failed node whose routes are retained.
+     *
+     * @param hasFailed whether the node has failed
+     * @param endpoints the number of its endpoints in networks that this node is attached to
+     */
+    public record KnownNode(String name, IpAddress vtep, boolean hasFailed, int endpoints) {}
+
+    /** Returns the known nodes, sorted by name. */
+    public List<KnownNode> nodes() {
+        var known = new ArrayList<KnownNode>();
+        peers.forEach((name, peer) -> {
+            IpAddress vtep = peer.vtep;
+            if (vtep != null) {
+                known.add(new KnownNode(name, vtep, peer.hasFailed, endpointsHere(peer)));
+            }
+        });
+        known.sort(Comparator.comparing(KnownNode::name));
+        return known;
+    }
+
+    private int endpointsHere(Peer peer) {
+        return peer.endpoints.countIn(networks.keySet());
+    }
+
+    /**
+     * Returns the remote endpoints of a network that match the filter, sorted by name and then by node. The retained
+     * endpoints of failed nodes are included.
+     */
+    public List<Claim> endpoints(Vni vni, Predicate<Claim> filter) {
+        return peers.values().stream()
+                .filter(peer -> peer.vtep != null)
+                .flatMap(peer -> peer.endpoints.values().stream())
+                .filter(claim -> claim.endpoint().vni().equals(vni) && filter.test(claim))
+                .sorted(Comparator.comparing(Claim::key).thenComparing(Claim::owner))
+                .toList();
+    }
+
+    /** Returns the number of endpoints that other nodes have in a network. */
+    public int count(Vni vni) {
+        int count = 0;
+        for (Peer peer : peers.values()) {
+            if (peer.vtep != null) {
+                count += peer.endpoints.countIn(vni);
+            }
+        }
+        return count;
+    }
+
+    /** Returns the cluster statistics. Takes time proportional to the number of endpoints. */
+    public ClusterStats stats(int members) {
+        List<KnownNode> nodes = nodes();
+        int endpoints = nodes.stream().mapToInt(KnownNode::endpoints).sum();
+        return new ClusterStats(members, nodes.size(), endpoints, conflicts, rejections.counts());
+    }
+
+    // Rejections and conflicts.
+
+    /**
+     * Counts an announcement that was rejected because it contradicts the swarm managers' allocations. Only the first
+     * such announcement from each node is logged.
+     */
+    public void rejectUnallocated(String owner, String detail) {
+        rejections.reject(ClusterStats.Refusal.ADDRESS, owner, detail);
+    }
+
+    private void conflict(Vni vni, IpAddress address, String one, String other) {
+        conflicts++;
+        String pair = one.compareTo(other) < 0 ? one + " " + other : other + " " + one;
+        if (warned.isNew(pair)) {
+            LOG.warn(
+                    "node {}: {} of VNI {} is claimed by both {} and {}; further conflicts between these two nodes are only counted",
+                    localName,
+                    address,
+                    vni,
+                    one,
+                    other);
+        }
+    }
+}

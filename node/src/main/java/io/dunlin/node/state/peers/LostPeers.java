@@ -1,0 +1,269 @@
+package io.dunlin.node.state.peers;
+
+import io.dunlin.gossip.Member;
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
+import io.dunlin.node.state.peers.ClusterMember.Update;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resets the connections to remote endpoints whose user-space TCP stack has ended, as a kernel does for a process that
+ * was killed (docs/adr/0060-a-dead-jvm-resets-its-connections.md). Such an endpoint is watched from the moment at which
+ * gossip removes its row or its node restarts, for as long as this node has connections to it. Each check decides:
+ *
+ * <ol>
+ *   <li>If a live endpoint has the address, the connections are probed. That endpoint resets those that it does not
+ *       know, so a connection that was opened to it before its announcement arrived is safe.
+ *   <li>If the endpoint's node has withdrawn it or has left, the connections are reset.
+ *   <li>If its node has failed, the connections are reset once the node's host refuses a connection to the gossip port.
+ *       A partitioned host does not respond, and the kernel of a paused process accepts.
+ * </ol>
+ *
+ * <p>Thread-safe. The checks run on one thread, and block without holding a lock.
+ */
+public final class LostPeers {
+    /** The time between checks. */
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** How often connections are probed, because a probe is lost while the two nodes have not agreed on keys yet. */
+    static final int PROBES = 5;
+
+    /** The longest time between two connections to the gossip port of a failed node. */
+    static final Duration MAX_DIAL_INTERVAL = Duration.ofSeconds(4);
+
+    /** Limits the descriptors that one check uses. Further nodes are dialed in the next check. */
+    private static final int MAX_DIALS = 64;
+
+    /** What the checks need from the node. */
+    public interface Node {
+        /** Returns a member that gossip still lists. Does not block. */
+        Optional<Member> member(String name);
+
+        /** Returns whether this node sends its gossip straight to the member's address. Does not block. */
+        boolean canDial(Member member);
+
+        /** Returns whether another node claims the address, even if that node has failed. */
+        boolean isClaimed(Vni vni, IpAddress address);
+
+        /** Returns whether a local or static endpoint, or one on a live node, has the address. */
+        boolean isLive(Vni vni, IpAddress address);
+
+        /** Returns the virtual IPs of the endpoint's services. */
+        List<IpAddress> virtualIps(EndpointRecord endpoint);
+
+        /** Returns the addresses to which this node's sockets in the network have connections. */
+        Set<IpAddress> connectedPeers(Vni vni);
+
+        /** Returns those of the ports whose host refuses a connection. */
+        Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports) throws IOException;
+
+        /** Makes the peers reset the connections that they do not know. */
+        void probe(Vni vni, Set<IpAddress> peers);
+
+        /** Resets the connections to the peers. */
+        void reset(Vni vni, Set<IpAddress> peers);
+    }
+
+    /** An endpoint that may have ended. The mutable fields are confined to the checks, except for the volatile one. */
+    private static final class Watch {
+        final String owner;
+        final EndpointRecord endpoint;
+        final @Nullable InetSocketAddress gossipPort;
+        final long sinceNanos;
+        volatile boolean isWithdrawn;
+        long nextDialNanos;
+        int probes;
+
+        Watch(String owner, EndpointRecord endpoint, @Nullable InetSocketAddress gossipPort, long nowNanos) {
+            this.owner = owner;
+            this.endpoint = endpoint;
+            this.gossipPort = gossipPort;
+            this.sinceNanos = nowNanos;
+            this.nextDialNanos = nowNanos;
+        }
+    }
+
+    private final String self;
+    private final Node node;
+    private final LongSupplier nanoClock;
+    private final BiConsumer<Duration, Runnable> scheduler;
+
+    // Guarded by this.
+    private final Set<Watch> watches = new LinkedHashSet<>();
+    private boolean isScheduled;
+
+    /**
+     * Creates the component, which schedules nothing until an endpoint is lost.
+     *
+     * @param self the name of this node
+     * @param scheduler runs a check after a delay, on a thread that may block
+     */
+    public LostPeers(String self, Node node, LongSupplier nanoClock, BiConsumer<Duration, Runnable> scheduler) {
+        this.self = self;
+        this.node = node;
+        this.nanoClock = nanoClock;
+        this.scheduler = scheduler;
+    }
+
+    /** Takes note of gossip updates, after they have been passed to the node. Does not block. */
+    public synchronized void learn(List<Update> batch) {
+        for (Update update : batch) {
+            switch (update) {
+                case Update.Changed(RowChange.Removed(Row row, RowChange.Cause cause)) ->
+                    watch(row, cause != RowChange.Cause.OWNER_FAILED);
+                case Update.Changed(RowChange.Updated(Row before, Row row)) -> {
+                    if (before.generation() != row.generation()) {
+                        watch(before, true);
+                    }
+                }
+                case Update.Changed(RowChange.Added _) -> {}
+                case Update.OwnerExpired(String table, String owner) -> {
+                    if (table.equals(EndpointRecord.TABLE) && !isSilent(owner)) {
+                        onReturned(owner);
+                    }
+                }
+            }
+        }
+        schedule();
+    }
+
+    private boolean isSilent(String owner) {
+        return node.member(owner).map(each -> each.state() == Member.State.DEAD).orElse(true);
+    }
+
+    private void watch(Row row, boolean isWithdrawn) {
+        if (!row.table().equals(EndpointRecord.TABLE) || row.owner().equals(self)) {
+            return;
+        }
+        EndpointRecord.decode(row.value())
+                .filter(EndpointRecord::hasUserSpaceTcp)
+                .ifPresent(endpoint -> {
+                    InetSocketAddress port = node.member(row.owner())
+                            .filter(node::canDial)
+                            .map(Member::address)
+                            .orElse(null);
+                    var watch = new Watch(row.owner(), endpoint, port, nanoClock.getAsLong());
+                    watch.isWithdrawn = isWithdrawn;
+                    watches.add(watch);
+                });
+    }
+
+    /** A failed node has left, or has announced all that it still has. Its other endpoints have ended. */
+    private void onReturned(String owner) {
+        watches.stream().filter(watch -> watch.owner.equals(owner)).forEach(watch -> watch.isWithdrawn = true);
+    }
+
+    private synchronized void schedule() {
+        if (!isScheduled && !watches.isEmpty()) {
+            scheduler.accept(INTERVAL, this::run);
+            isScheduled = true;
+        }
+    }
+
+    private void run() {
+        try {
+            check();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot find out whether a failed node is still running", e);
+        } finally {
+            synchronized (this) {
+                isScheduled = false;
+                schedule();
+            }
+        }
+    }
+
+    private synchronized List<Watch> snapshot() {
+        return List.copyOf(watches);
+    }
+
+    private synchronized void end(Watch watch) {
+        watches.remove(watch);
+    }
+
+    private void check() throws IOException {
+        var connected = new HashMap<Vni, Set<IpAddress>>();
+        var toProbe = new HashMap<Vni, Set<IpAddress>>();
+        var toReset = new ArrayList<Watch>();
+        var toDial = new HashMap<InetSocketAddress, List<Watch>>();
+        for (Watch watch : snapshot()) {
+            Vni vni = watch.endpoint.vni();
+            List<IpAddress> replaced = replacedAddresses(watch.endpoint);
+            Set<IpAddress> peers = connected.computeIfAbsent(vni, node::connectedPeers);
+            if (replaced.stream().anyMatch(peers::contains) && watch.probes++ < PROBES) {
+                toProbe.computeIfAbsent(vni, _ -> new HashSet<>()).addAll(replaced);
+            } else if (vacantAddresses(watch.endpoint).stream().noneMatch(peers::contains)) {
+                end(watch);
+            } else if (watch.isWithdrawn && !isRetained(watch.endpoint)) {
+                toReset.add(watch);
+            } else if (watch.gossipPort != null && toDial.size() < MAX_DIALS && takeDial(watch)) {
+                toDial.computeIfAbsent(watch.gossipPort, _ -> new ArrayList<>()).add(watch);
+            }
+        }
+        toProbe.forEach(node::probe);
+        reset(toReset);
+        if (!toDial.isEmpty()) {
+            toDial.keySet().retainAll(node.closedPorts(Set.copyOf(toDial.keySet())));
+            reset(toDial.values().stream().flatMap(List::stream).toList());
+        }
+    }
+
+    /**
+     * Returns the addresses at which connections to the endpoint now reach a live one. They include its virtual IPs,
+     * because the load balancer keeps the flows of a backend that returns with the same name and address.
+     */
+    private List<IpAddress> replacedAddresses(EndpointRecord endpoint) {
+        var replaced = new ArrayList<>(endpoint.addresses());
+        replaced.removeAll(vacantAddresses(endpoint));
+        if (!replaced.isEmpty()) {
+            replaced.addAll(node.virtualIps(endpoint));
+        }
+        return replaced;
+    }
+
+    private List<IpAddress> vacantAddresses(EndpointRecord endpoint) {
+        return endpoint.addresses().stream()
+                .filter(address -> !node.isLive(endpoint.vni(), address))
+                .toList();
+    }
+
+    /** Returns whether a vacant address is still claimed, as it is if the endpoint has returned and failed again. */
+    private boolean isRetained(EndpointRecord endpoint) {
+        return vacantAddresses(endpoint).stream().anyMatch(address -> node.isClaimed(endpoint.vni(), address));
+    }
+
+    /** Returns whether a dial is due. The interval grows, because each dial waits in the backlog of a paused node. */
+    private boolean takeDial(Watch watch) {
+        long now = nanoClock.getAsLong();
+        if (now - watch.nextDialNanos < 0) {
+            return false;
+        }
+        watch.nextDialNanos = now + Math.min(now - watch.sinceNanos, MAX_DIAL_INTERVAL.toNanos());
+        return true;
+    }
+
+    private void reset(List<Watch> ended) {
+        var gone = new HashMap<Vni, Set<IpAddress>>();
+        for (Watch watch : ended) {
+            gone.computeIfAbsent(watch.endpoint.vni(), _ -> new HashSet<>()).addAll(vacantAddresses(watch.endpoint));
+        }
+        gone.forEach(node::reset);
+        ended.forEach(this::end);
+    }
+}

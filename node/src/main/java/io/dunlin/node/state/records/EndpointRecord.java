@@ -1,0 +1,335 @@
+package io.dunlin.node.state.records;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.Backend.State;
+import io.dunlin.lb.LegalName;
+import io.dunlin.lb.Readiness;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The announcement of an endpoint: a row of the gossip table {@value #TABLE}, whose {@linkplain RowKey key} contains
+ * the endpoint's name.
+ * <pre>
+ * version (1) │ VNI (3) │ MAC (6), 0 if derived from the address │ addresses: count (1), each: 4 or 6 (1), address (4 or 16)
+ * version 2, used for a backend of a service, adds:
+ * service: length (1), name; if empty, the other fields of this line are omitted │ weight (1) │ state (1): 0 healthy, 1 draining, 2 unhealthy │ drain timeout in milliseconds (4)
+ * version 3, used if either of these fields is set, even without a service, adds:
+ * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
+ * version 4, used if a flag is set or a backend has closed TCP ports, even without a service, adds:
+ * flags (1): 1 starting, 2 user-space TCP │ closed ports: count (1), each: first (2), last (2)
+ * version 5, used for an endpoint with labels, even without a service, adds:
+ * labels: count (1), each, sorted by key: length (1), key │ length (1), value
+ * </pre>
+ *
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
+ * reader of version 3 sees a starting backend as unhealthy, and a backend with closed ports as healthy.
+ *
+ * @param vni the endpoint's network
+ * @param mac the MAC address, or 0 if it is the one given by {@link MacAddress#ofEndpoint}
+ * @param addresses 1 to {@value #MAX_ADDRESSES} addresses
+ * @param role the endpoint's role as a backend, or null if it is not a backend
+ * @param additionalServices up to {@value #MAX_ADDITIONAL_SERVICES} additional services for which the endpoint has the same role
+ * @param reservation the name to which the addresses are allocated, or an empty string for the endpoint's own name
+ * @param labels the endpoint's own labels, within the limits of {@link EndpointOptions#label}
+ * @param hasUserSpaceTcp whether the endpoint's TCP stack runs in the node's process, and therefore ends with it
+ */
+public record EndpointRecord(
+        Vni vni,
+        long mac,
+        List<IpAddress> addresses,
+        @Nullable ServiceRole role,
+        List<String> additionalServices,
+        String reservation,
+        Map<String, String> labels,
+        boolean hasUserSpaceTcp) {
+    public static final String TABLE = "endpoint";
+
+    /**
+     * The maximum number of addresses per endpoint. The limit keeps the encoded record to about a kilobyte, so that it
+     * fits in one gossip packet.
+     */
+    public static final int MAX_ADDRESSES = 48;
+
+    private static final int WITHOUT_ROLE = 1;
+    private static final int WITH_ROLE = 2;
+    private static final int WITH_ADDITIONAL_SERVICES = 3;
+    private static final int WITH_READINESS = 4;
+    private static final int WITH_LABELS = 5;
+
+    // Flags. Unknown flags are ignored.
+    private static final int STARTING = 1;
+    private static final int USER_SPACE_TCP = 2;
+
+    /**
+     * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
+     * encoded record fits in one gossip packet.
+     */
+    public static final int MAX_ADDITIONAL_SERVICES = 8;
+
+    private static final int MAX_NAME_LENGTH = 63;
+    private static final int VNI_BYTES = 3;
+    private static final int MAC_BYTES = 6;
+    private static final int DRAIN_BYTES = 4;
+    private static final int PORT_BYTES = 2;
+
+    /** The backend states, indexed by their wire encoding. New states must be added at the end. */
+    private static final List<State> STATES = List.of(State.HEALTHY, State.DRAINING, State.UNHEALTHY);
+
+    public EndpointRecord {
+        addresses = List.copyOf(addresses);
+        if (addresses.isEmpty() || addresses.size() > MAX_ADDRESSES) {
+            throw new IllegalArgumentException(
+                    addresses.size() + " addresses in an endpoint announcement: expected 1 to " + MAX_ADDRESSES);
+        }
+        additionalServices = List.copyOf(additionalServices);
+        if (additionalServices.size() > MAX_ADDITIONAL_SERVICES || role == null && !additionalServices.isEmpty()) {
+            throw new IllegalArgumentException("invalid additional services " + additionalServices
+                    + " for a backend of " + (role == null ? "no service" : role.service()) + ": expected at most "
+                    + MAX_ADDITIONAL_SERVICES);
+        }
+        labels = validLabels(labels);
+    }
+
+    /** Creates a record for an endpoint without labels. */
+    public EndpointRecord(
+            Vni vni,
+            long mac,
+            List<IpAddress> addresses,
+            @Nullable ServiceRole role,
+            List<String> additionalServices,
+            String reservation) {
+        this(vni, mac, addresses, role, additionalServices, reservation, Map.of(), false);
+    }
+
+    /**
+     * Creates a record for an endpoint that is a backend of at most one service and does not use an address
+     * reservation.
+     */
+    public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses, @Nullable ServiceRole role) {
+        this(vni, mac, addresses, role, List.of(), "");
+    }
+
+    /** Returns a copy of this record with the given backend role and additional services. */
+    public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp);
+    }
+
+    /** Returns a copy of this record with the given labels. */
+    public EndpointRecord withLabels(Map<String, String> labels) {
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp);
+    }
+
+    /** Returns the MAC address of one of the endpoint's addresses. */
+    public long macOf(IpAddress address) {
+        return mac != 0 ? mac : MacAddress.ofEndpoint(address.low());
+    }
+
+    /** Returns the name of a node's ingress endpoints, by which other nodes recognize them. */
+    public static String ingressName(String node) {
+        String name = "ingress-" + node;
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    }
+
+    /** Returns all services that the endpoint is a backend of. */
+    public List<String> services() {
+        return role == null
+                ? List.of()
+                : Stream.concat(Stream.of(role.service()), additionalServices.stream())
+                        .toList();
+    }
+
+    /** Creates the record of an endpoint that is not a backend. */
+    public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses) {
+        this(vni, mac, addresses, null);
+    }
+
+    public Bytes encode() {
+        Readiness readiness = role == null ? Readiness.READY : role.readiness();
+        int version = oldestSufficientVersion(readiness);
+        var out = new RecordWriter()
+                .number(version, 1)
+                .number(vni.value(), VNI_BYTES)
+                .number(mac, MAC_BYTES)
+                .addresses(addresses);
+        if (role != null) {
+            out.string(role.service())
+                    .number(role.weight(), 1)
+                    .number(STATES.indexOf(role.state()), 1)
+                    .number(role.drain().toMillis(), DRAIN_BYTES);
+        } else if (version >= WITH_ROLE) {
+            out.string("");
+        }
+        if (version >= WITH_ADDITIONAL_SERVICES) {
+            out.number(additionalServices.size(), 1);
+            additionalServices.forEach(out::string);
+            out.string(reservation);
+        }
+        if (version >= WITH_READINESS) {
+            out.number((readiness.isStarting() ? STARTING : 0) | (hasUserSpaceTcp ? USER_SPACE_TCP : 0), 1)
+                    .number(readiness.closedPorts().size(), 1);
+            readiness
+                    .closedPorts()
+                    .forEach(range -> out.number(range.first(), PORT_BYTES).number(range.last(), PORT_BYTES));
+        }
+        if (version >= WITH_LABELS) {
+            out.number(labels.size(), 1);
+            new TreeMap<>(labels).forEach((key, value) -> out.string(key).string(value));
+        }
+        return out.bytes();
+    }
+
+    private int oldestSufficientVersion(Readiness readiness) {
+        if (!labels.isEmpty()) {
+            return WITH_LABELS;
+        }
+        if (hasUserSpaceTcp || !readiness.equals(Readiness.READY)) {
+            return WITH_READINESS;
+        }
+        if (!additionalServices.isEmpty() || !reservation.isEmpty()) {
+            return WITH_ADDITIONAL_SERVICES;
+        }
+        return role == null ? WITHOUT_ROLE : WITH_ROLE;
+    }
+
+    /** Decodes a record, or returns empty if the bytes are malformed. */
+    public static Optional<EndpointRecord> decode(Bytes bytes) {
+        var in = new RecordReader(bytes);
+        long version = in.number(1);
+        int vni = (int) in.number(VNI_BYTES);
+        long mac = in.number(MAC_BYTES);
+        List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_LABELS) : null;
+        List<String> additionalServices =
+                version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
+        String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
+        int flags = version >= WITH_READINESS ? (int) in.number(1) : 0;
+        if (version >= WITH_READINESS) {
+            Readiness readiness = readReadiness(in, (flags & STARTING) != 0);
+            role = role == null ? null : role.readiness(readiness);
+        }
+        Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();
+        boolean hasValidLength = version > WITH_LABELS || version >= WITHOUT_ROLE && in.isAtEnd();
+        boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
+        return isRecord
+                ? Optional.of(new EndpointRecord(
+                        new Vni(vni),
+                        mac,
+                        addresses,
+                        role,
+                        additionalServices,
+                        reservation,
+                        labels,
+                        (flags & USER_SPACE_TCP) != 0))
+                : Optional.empty();
+    }
+
+    private static Map<String, String> readLabels(RecordReader in) {
+        int count = (int) in.number(1);
+        var labels = new HashMap<String, String>();
+        for (int i = 0; i < count && !in.isMalformed(); i++) {
+            if (labels.put(in.string(), in.string()) != null) {
+                in.markMalformed();
+            }
+        }
+        try {
+            return validLabels(labels);
+        } catch (IllegalArgumentException e) {
+            in.markMalformed();
+            return Map.of();
+        }
+    }
+
+    /** Returns an immutable copy of the labels, if a local endpoint could have them too. */
+    private static Map<String, String> validLabels(Map<String, String> labels) {
+        return labels.isEmpty()
+                ? Map.of()
+                : EndpointOptions.DEFAULT.labels(labels).labels();
+    }
+
+    private static Readiness readReadiness(RecordReader in, boolean isStarting) {
+        int count = (int) in.number(1);
+        if (count > Readiness.MAX_RANGES) {
+            in.markMalformed();
+        }
+        var closed = new ArrayList<Readiness.PortRange>();
+        for (int i = 0; i < count && !in.isMalformed(); i++) {
+            int first = (int) in.number(PORT_BYTES);
+            int last = (int) in.number(PORT_BYTES);
+            if (first == 0 || last < first) {
+                in.markMalformed();
+            } else {
+                closed.add(new Readiness.PortRange(first, last));
+            }
+        }
+        return isStarting ? Readiness.STARTING : Readiness.exceptRanges(closed);
+    }
+
+    private static List<String> readAdditionalServices(RecordReader in, @Nullable ServiceRole role) {
+        int count = (int) in.number(1);
+        if (count > (role == null ? 0 : MAX_ADDITIONAL_SERVICES)) {
+            in.markMalformed();
+            return List.of();
+        }
+        var additionalServices = new ArrayList<String>();
+        for (int i = 0; i < count; i++) {
+            String name = readName(in);
+            if (name.isEmpty()) {
+                in.markMalformed();
+            }
+            additionalServices.add(name);
+        }
+        return additionalServices;
+    }
+
+    /** Reads a name, which must be valid or empty. */
+    private static String readName(RecordReader in) {
+        String name = in.string();
+        if (!name.isEmpty() && !LegalName.isLegal(name)) {
+            in.markMalformed();
+        }
+        return name;
+    }
+
+    /**
+     * Reads the endpoint's backend role, or returns null if the endpoint is not a backend.
+     *
+     * @param isNewerVersion whether the record uses a newer format version than this node supports. If true, an unknown
+     *     backend state is treated as unhealthy
+     */
+    private static @Nullable ServiceRole readRole(RecordReader in, boolean isNewerVersion) {
+        String service = in.string();
+        if (service.isEmpty()) {
+            return null;
+        }
+        int weight = (int) in.number(1);
+        int state = (int) in.number(1);
+        long drain = in.number(DRAIN_BYTES);
+        if (isNewerVersion && state >= STATES.size()) {
+            state = STATES.indexOf(State.UNHEALTHY);
+            drain = 0;
+        }
+        boolean isDraining = state == STATES.indexOf(State.DRAINING);
+        if (state >= STATES.size() || !isDraining && drain != 0) {
+            in.markMalformed();
+            return null;
+        }
+        try {
+            return new ServiceRole(service, weight, STATES.get(state), Duration.ofMillis(drain));
+        } catch (IllegalArgumentException e) {
+            in.markMalformed();
+            return null;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.dunlin.node.state.records;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
+ * node announces it, so that it survives the absence of its owner.
+ * <pre>
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * </pre>
+ *
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
+ *
+ * @param subnets one or two subnets
+ * @param owner the node that allocates the network's addresses
+ * @param createdAtMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
+ *     wins
+ */
+public record NetworkRecord(
+        Vni vni,
+        List<Cidr> subnets,
+        boolean isEncrypted,
+        boolean isInternal,
+        boolean hasMulticast,
+        String owner,
+        long createdAtMillis) {
+    public static final String TABLE = "network";
+
+    /**
+     * Orders network definitions from oldest to newest. The order is the same on every node. A node of version 0.2.0
+     * announces its copy of a definition without the multicast flag, so the copy with the flag comes first.
+     */
+    static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
+            .thenComparing(NetworkRecord::owner)
+            .thenComparing(record -> !record.hasMulticast());
+
+    private static final int VERSION = 1;
+    private static final int ENCRYPTED = 1;
+    private static final int INTERNAL = 2;
+    private static final int MULTICAST = 4;
+    private static final int VNI_BYTES = 3;
+    private static final int TIME_BYTES = 6;
+    private static final int MAX_SUBNETS = 2;
+
+    public NetworkRecord {
+        subnets = List.copyOf(subnets);
+    }
+
+    /** Creates the definition of a network without multicast. */
+    public NetworkRecord(
+            Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long createdAtMillis) {
+        this(vni, subnets, isEncrypted, isInternal, false, owner, createdAtMillis);
+    }
+
+    public boolean isOlderThan(NetworkRecord other) {
+        return OLDEST_FIRST.compare(this, other) < 0;
+    }
+
+    /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
+    public boolean isCompatibleWith(NetworkRecord other) {
+        return vni.equals(other.vni)
+                && isEncrypted == other.isEncrypted
+                && new HashSet<>(subnets).equals(new HashSet<>(other.subnets));
+    }
+
+    public boolean overlaps(NetworkRecord other) {
+        return subnets.stream().anyMatch(subnet -> other.subnets.stream().anyMatch(subnet::overlaps));
+    }
+
+    /**
+     * Returns the requested network specification with the VNI, subnets and encryption setting filled in from this
+     * record. The resulting network is internal if either the request or this record marks it as internal.
+     */
+    public NetworkSpec complete(NetworkSpec requested) {
+        boolean isInternalNetwork = requested.isInternal() || isInternal;
+        return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
+    }
+
+    /** Returns the requested options together with those of this record. */
+    public NetworkOptions complete(NetworkOptions requested) {
+        return hasMulticast ? requested.multicast() : requested;
+    }
+
+    /** Returns a human-readable description. */
+    public String describe() {
+        return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
+                + (hasMulticast ? ", multicast" : "") + ", owner " + owner;
+    }
+
+    public Bytes encode() {
+        return new RecordWriter()
+                .number(VERSION, 1)
+                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0), 1)
+                .number(vni.value(), VNI_BYTES)
+                .number(createdAtMillis, TIME_BYTES)
+                .string(owner)
+                .subnets(subnets)
+                .bytes();
+    }
+
+    /** Decodes a record, or returns empty if the bytes are malformed. */
+    public static Optional<NetworkRecord> decode(Bytes bytes) {
+        var in = new RecordReader(bytes);
+        long version = in.number(1);
+        long flags = in.number(1);
+        int vni = (int) in.number(VNI_BYTES);
+        long since = in.number(TIME_BYTES);
+        String owner = in.string();
+        List<Cidr> subnets = in.subnets(MAX_SUBNETS);
+        boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
+        if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(owner) || !isValid(vni, subnets)) {
+            return Optional.empty();
+        }
+        return Optional.of(new NetworkRecord(
+                new Vni(vni),
+                subnets,
+                (flags & ENCRYPTED) != 0,
+                (flags & INTERNAL) != 0,
+                (flags & MULTICAST) != 0,
+                owner,
+                since));
+    }
+
+    /** Returns whether the VNI and subnets form a valid network specification. */
+    private static boolean isValid(int vni, List<Cidr> subnets) {
+        try {
+            var _ = new NetworkSpec("any", new Vni(vni), subnets, false, false, 0);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

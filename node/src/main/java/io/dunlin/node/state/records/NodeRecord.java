@@ -1,0 +1,243 @@
+package io.dunlin.node.state.records;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The announcement of a node: its row in the gossip table {@value #TABLE}, keyed by its name.
+ * <pre>
+ * version (1) │ the cluster's data-path port (2) │ VTEPs: count (1), each: 4 or 6 (1), address (4 or 16)
+ * since version 2: discriminator (4)
+ * since version 3: flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
+ * since version 4: if the node supports paths: X25519 public key (32), underlay MTU (2), 0 to 4 further addresses
+ * since version 5: a signature, which always comes last ({@link NodeRecordSigner})
+ * </pre>
+ *
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A node
+ * on a free port, like an outbound-only node, lists only the unspecified address as its VTEP. Readers of older versions
+ * reject that address, and so do not send the node's traffic to another node that has the same address.
+ *
+ * @param port the UDP port of the data path on the cluster's ordinary nodes, 1 to 65,535
+ * @param vteps 1 to {@value #MAX_VTEPS} underlay addresses of the node, in order of preference
+ * @param discriminator the value that probes to the node must carry, or 0 if it does not respond to probes, as in the
+ *     first release
+ * @param reachesFreePorts whether the node can exchange packets with nodes on free ports
+ * @param freePort where the node's data path listens, or null if it listens on {@code port}
+ * @param paths what peers need to reach the node on other paths than the direct one, or null if it supports none
+ * @param enforcesPolicies whether the node applies access policies to its backends
+ */
+public record NodeRecord(
+        int port,
+        List<IpAddress> vteps,
+        int discriminator,
+        boolean reachesFreePorts,
+        @Nullable FreePort freePort,
+        @Nullable Paths paths,
+        boolean enforcesPolicies) {
+    public static final String TABLE = "node";
+    static final int MAX_VTEPS = 4;
+    private static final int WITHOUT_PROBES = 1;
+    private static final int WITH_PROBES = 2;
+    private static final int WITH_FLAGS = 3;
+    private static final int WITH_PATHS = 4;
+    private static final int WITH_SIGNATURE = 5;
+
+    // Flags. Unknown flags are ignored.
+    private static final int REACHES_FREE_PORTS = 1;
+    private static final int ON_FREE_PORT = 2;
+    private static final int SUPPORTS_PATHS = 4;
+    private static final int OUTBOUND_ONLY = 8;
+    private static final int RELAYS = 16;
+    private static final int ENFORCES_POLICIES = 32;
+
+    /**
+     * The listener of a node whose data path is not on the cluster's port.
+     *
+     * @param port the UDP port, 1 to 65,535
+     * @param addresses 1 to {@value #MAX_VTEPS} underlay addresses, in order of preference
+     */
+    public record FreePort(int port, List<IpAddress> addresses) {
+        public FreePort {
+            addresses = List.copyOf(addresses);
+            check(port, addresses);
+        }
+    }
+
+    /**
+     * The part of the record that punched paths, relays and links need.
+     *
+     * @param publicKey the X25519 key of this run of the node
+     * @param isOutboundOnly whether the node cannot be dialed
+     * @param relays whether the node forwards packets between other members
+     * @param mtu the MTU of the node's underlay, {@value #MIN_MTU} to 65,535 bytes
+     * @param otherAddresses up to {@value #MAX_VTEPS} further addresses at which the data path listens, on the same port
+     */
+    public record Paths(
+            Bytes publicKey, boolean isOutboundOnly, boolean relays, int mtu, List<IpAddress> otherAddresses) {
+        static final int KEY_BYTES = 32;
+        static final int MIN_MTU = 68;
+
+        public Paths {
+            otherAddresses = List.copyOf(otherAddresses);
+            if (publicKey.array().length != KEY_BYTES) {
+                throw new IllegalArgumentException(
+                        "a public key of " + publicKey.array().length + " bytes: expected " + KEY_BYTES);
+            }
+            if (mtu < MIN_MTU || mtu > 65_535) {
+                throw new IllegalArgumentException("invalid MTU " + mtu + ": expected " + MIN_MTU + " to 65535");
+            }
+            if (otherAddresses.size() > MAX_VTEPS) {
+                throw new IllegalArgumentException(
+                        otherAddresses.size() + " further addresses: expected at most " + MAX_VTEPS);
+            }
+        }
+
+        private int flags() {
+            return SUPPORTS_PATHS | (isOutboundOnly ? OUTBOUND_ONLY : 0) | (relays ? RELAYS : 0);
+        }
+    }
+
+    public NodeRecord {
+        vteps = List.copyOf(vteps);
+        check(port, vteps);
+    }
+
+    /** Creates the record of a node that supports only direct paths, and no access policies. */
+    public NodeRecord(
+            int port, List<IpAddress> vteps, int discriminator, boolean reachesFreePorts, @Nullable FreePort freePort) {
+        this(port, vteps, discriminator, reachesFreePorts, freePort, null, false);
+    }
+
+    /** Creates the record of a node that does not support free ports. */
+    public NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
+        this(port, vteps, discriminator, false, null);
+    }
+
+    /** Creates the record of a node that does not respond to data-path probes. */
+    public NodeRecord(int port, List<IpAddress> vteps) {
+        this(port, vteps, 0);
+    }
+
+    /** Returns the record that a node announces if its data path is reached at the given address and port. */
+    public static NodeRecord of(int clusterPort, IpAddress address, int ownPort, int discriminator) {
+        if (ownPort == clusterPort) {
+            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null);
+        }
+        var freePort = new FreePort(ownPort, List.of(address));
+        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort);
+    }
+
+    /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
+    public NodeRecord with(Paths support) {
+        return support.isOutboundOnly()
+                ? new NodeRecord(
+                        port,
+                        List.of(IpAddress.ofIpv4(0)),
+                        discriminator,
+                        reachesFreePorts,
+                        null,
+                        support,
+                        enforcesPolicies)
+                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support, enforcesPolicies);
+    }
+
+    /** Returns this record with support for access policies. */
+    public NodeRecord withPolicies() {
+        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, true);
+    }
+
+    private static void check(int port, List<IpAddress> vteps) {
+        if (port < 1 || port > 65_535) {
+            throw new IllegalArgumentException("invalid data-path port " + port + ": expected 1 to 65535");
+        }
+        if (vteps.isEmpty() || vteps.size() > MAX_VTEPS) {
+            throw new IllegalArgumentException(vteps.size() + " VTEPs: expected 1 to " + MAX_VTEPS);
+        }
+    }
+
+    public Bytes encode() {
+        return encode(WITHOUT_PROBES);
+    }
+
+    /** Encodes the record in a version whose readers expect further bytes. */
+    Bytes encodeForSigning() {
+        return encode(WITH_SIGNATURE);
+    }
+
+    private Bytes encode(int minVersion) {
+        int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
+                | (freePort != null ? ON_FREE_PORT : 0)
+                | (paths != null ? paths.flags() : 0)
+                | (enforcesPolicies ? ENFORCES_POLICIES : 0);
+        int version = Math.max(minVersion, version(flags));
+        var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
+        if (version >= WITH_PROBES) {
+            out.number(discriminator, Integer.BYTES);
+        }
+        if (version >= WITH_FLAGS) {
+            out.number(flags, 1);
+        }
+        if (freePort != null) {
+            out.number(freePort.port(), 2).addresses(freePort.addresses());
+        }
+        if (paths != null) {
+            out.raw(paths.publicKey()).number(paths.mtu(), 2).addresses(paths.otherAddresses());
+        }
+        return out.bytes();
+    }
+
+    /** Returns the oldest version that can hold this record. */
+    private int version(int flags) {
+        if (flags != 0) {
+            return paths != null ? WITH_PATHS : WITH_FLAGS;
+        }
+        return discriminator != 0 ? WITH_PROBES : WITHOUT_PROBES;
+    }
+
+    /** Decodes a record, or returns empty if the bytes are malformed. */
+    public static Optional<NodeRecord> decode(Bytes bytes) {
+        var in = new RecordReader(bytes);
+        long version = in.number(1);
+        int port = (int) in.number(2);
+        List<IpAddress> vteps = in.addresses(MAX_VTEPS);
+        int discriminator = version >= WITH_PROBES ? (int) in.number(Integer.BYTES) : 0;
+        int flags = version >= WITH_FLAGS ? (int) in.number(1) : 0;
+        FreePort freePort = (flags & ON_FREE_PORT) != 0 ? freePort(in, port) : null;
+        Paths paths = version >= WITH_PATHS && (flags & SUPPORTS_PATHS) != 0 ? paths(in, flags) : null;
+        boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PROBES && in.isAtEnd();
+        return in.isMalformed() || port == 0 || !hasValidLength
+                ? Optional.empty()
+                : Optional.of(new NodeRecord(
+                        port,
+                        vteps,
+                        discriminator,
+                        (flags & REACHES_FREE_PORTS) != 0,
+                        freePort,
+                        paths,
+                        (flags & ENFORCES_POLICIES) != 0));
+    }
+
+    private static @Nullable Paths paths(RecordReader in, int flags) {
+        Bytes publicKey = in.raw(Paths.KEY_BYTES);
+        int mtu = (int) in.number(2);
+        List<IpAddress> addresses = in.addresses(0, MAX_VTEPS);
+        if (mtu < Paths.MIN_MTU) {
+            in.markMalformed();
+        }
+        return in.isMalformed()
+                ? null
+                : new Paths(publicKey, (flags & OUTBOUND_ONLY) != 0, (flags & RELAYS) != 0, mtu, addresses);
+    }
+
+    private static @Nullable FreePort freePort(RecordReader in, int clusterPort) {
+        int port = (int) in.number(2);
+        List<IpAddress> addresses = in.addresses(MAX_VTEPS);
+        if (port == 0 || port == clusterPort) {
+            in.markMalformed();
+        }
+        return in.isMalformed() ? null : new FreePort(port, addresses);
+    }
+}

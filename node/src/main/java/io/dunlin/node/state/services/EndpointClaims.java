@@ -1,0 +1,253 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.lb.Backend;
+import io.dunlin.lb.LegalName;
+import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.Readiness;
+import io.dunlin.lb.Service;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
+ * them, but each keeps its own service membership. A backend whose node has failed is unhealthy: it receives no new
+ * flows, and its existing flows are closed. Guarded by the node's lock.
+ */
+final class EndpointClaims {
+    private static final Comparator<Claim> BY_NAME =
+            Comparator.comparing(Claim::key).thenComparing(Claim.BEST_FIRST);
+
+    /** The maximum number of endpoints to list in a warning about a duplicate name. */
+    private static final int MAX_LISTED = 4;
+
+    private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
+    private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
+    private final Map<Drained, Drain> drains = new HashMap<>();
+    private final Map<Drained, NameInNetwork> removedWhileDraining = new HashMap<>();
+
+    private record Drained(String owner, String key) {}
+
+    private record Drain(ServiceRole role, long untilNanos) {}
+
+    static NameInNetwork nameOf(Claim claim) {
+        return NameInNetwork.of(claim.endpoint().vni(), text(claim));
+    }
+
+    private static String text(Claim claim) {
+        return RowKey.name(claim.key());
+    }
+
+    /**
+     * Adds an endpoint to the indexes.
+     *
+     * @param changed the set that collects the names of services whose backends may have changed
+     */
+    void add(Claim claim, long nowNanos, Set<NameInNetwork> changed) {
+        if (!LegalName.isLegal(text(claim))) {
+            return;
+        }
+        NameInNetwork name = nameOf(claim);
+        byName.computeIfAbsent(name, _ -> new TreeSet<>(Claim.BEST_FIRST)).add(claim);
+        ServiceRole role = claim.endpoint().role();
+        if (role != null) {
+            for (NameInNetwork service : servicesOf(claim)) {
+                byService.computeIfAbsent(service, _ -> new TreeSet<>(BY_NAME)).add(claim);
+                changed.add(service);
+            }
+            trackDrain(claim, role, nowNanos);
+        }
+    }
+
+    /**
+     * Tracks an endpoint's drain deadline. The drain timeout starts when this node first sees that the endpoint is
+     * draining.
+     */
+    private void trackDrain(Claim claim, ServiceRole role, long nowNanos) {
+        var drained = new Drained(claim.owner(), claim.key());
+        Drain before = drains.get(drained);
+        if (role.state() != Backend.State.DRAINING) {
+            drains.remove(drained);
+        } else if (before == null || !before.role().equals(role)) {
+            drains.put(drained, new Drain(role, nowNanos + role.drain().toNanos()));
+        }
+    }
+
+    /**
+     * Removes an endpoint from the indexes.
+     *
+     * @param changed the set that collects the names of services whose backends may have changed
+     */
+    void leave(Claim claim, Set<NameInNetwork> changed) {
+        NameInNetwork name = nameOf(claim);
+        remove(byName, name, claim);
+        ServiceRole role = claim.endpoint().role();
+        if (role != null) {
+            for (NameInNetwork service : servicesOf(claim)) {
+                changed.add(service);
+                remove(byService, service, claim);
+            }
+            if (role.state() == Backend.State.DRAINING) {
+                removedWhileDraining.put(new Drained(claim.owner(), claim.key()), name);
+            }
+        }
+    }
+
+    /**
+     * Discards the drain deadlines of removed endpoints, so that a later drain starts a new timeout. An endpoint that
+     * was removed and then added again since the previous call keeps its deadline.
+     */
+    void expireDrainDeadlines() {
+        removedWhileDraining.forEach((drained, name) -> {
+            boolean isBack = claimsOf(name).stream()
+                    .anyMatch(claim ->
+                            claim.owner().equals(drained.owner()) && claim.key().equals(drained.key()));
+            if (!isBack) {
+                drains.remove(drained);
+            }
+        });
+        removedWhileDraining.clear();
+    }
+
+    private static List<NameInNetwork> servicesOf(Claim claim) {
+        EndpointRecord endpoint = claim.endpoint();
+        return endpoint.services().stream()
+                .map(service -> NameInNetwork.of(endpoint.vni(), service))
+                .toList();
+    }
+
+    private static <S extends Set<Claim>> void remove(Map<NameInNetwork, S> all, NameInNetwork name, Claim claim) {
+        all.computeIfPresent(name, (_, claims) -> {
+            claims.remove(claim);
+            return claims.isEmpty() ? null : claims;
+        });
+    }
+
+    private Set<Claim> claimsOf(NameInNetwork name) {
+        TreeSet<Claim> claims = byName.get(name);
+        return claims == null ? Set.of() : claims;
+    }
+
+    Set<NameInNetwork> namesIn(Vni vni) {
+        var names = new HashSet<NameInNetwork>();
+        byName.keySet().forEach(name -> {
+            if (name.vni().equals(vni)) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    /**
+     * Returns the backends of a service.
+     *
+     * @param network reports which addresses are assignable in the service's network
+     * @param readiness receives the readiness of the backends that are not ready on all ports
+     */
+    List<Backend> backendsOf(
+            NameInNetwork service, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
+        Predicate<Backend> isDistinct = Backend.distinct();
+        var all = new ArrayList<Backend>();
+        for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
+            Backend backend = backend(claim, network);
+            // Skip duplicate backends; the highest-priority announcement sorts first. Duplicates occur when an endpoint
+            // moves, because its previous announcement remains briefly (or for an hour if the previous node failed).
+            if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
+                all.add(backend);
+                ServiceRole role = claim.endpoint().role();
+                if (role != null && !claim.isRetained() && !role.readiness().equals(Readiness.READY)) {
+                    readiness.put(backend, role.readiness());
+                }
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Converts an announced endpoint to a load balancer backend, or returns null if the endpoint cannot be used as a
+     * backend.
+     */
+    private @Nullable Backend backend(Claim claim, GossipedPeers.Addresses network) {
+        ServiceRole role = claim.endpoint().role();
+        List<IpAddress> addresses = reachable(claim, network);
+        if (role == null || addresses.isEmpty() || !LegalName.isLegal(claim.owner())) {
+            return null;
+        }
+        Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
+        long until = drain == null || claim.isRetained() ? 0 : drain.untilNanos();
+        Backend.State state = claim.isRetained() ? Backend.State.UNHEALTHY : role.state();
+        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
+    }
+
+    /**
+     * Returns the DNS entry for an endpoint name. The entry contains the addresses of all endpoints that have this name
+     * and are on live nodes. Returns null if there is no such endpoint.
+     */
+    @Nullable
+    NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
+        var addresses = new LinkedHashSet<IpAddress>();
+        String text = null;
+        for (Claim claim : claimsOf(name)) {
+            if (!claim.isRetained()
+                    && addresses.size() < Service.MAX_BACKENDS
+                    && addresses.addAll(reachable(claim, network))) {
+                text = text == null ? text(claim) : text;
+            }
+        }
+        return text == null ? null : new NamedEndpoint(name.vni(), text, List.copyOf(addresses));
+    }
+
+    /**
+     * Returns the address and node of each endpoint with the given name, for a duplicate name warning. Returns an empty
+     * list if the name is unique, or if all these endpoints are backends of the same service.
+     */
+    List<String> unrelatedDuplicates(NameInNetwork name) {
+        var services = new HashSet<String>();
+        var locations =
+                // keyed by address, so that each endpoint is counted once. An endpoint can have several entries if it
+                // is also configured statically or has recently moved
+                new TreeMap<IpAddress, String>();
+        for (Claim claim : claimsOf(name)) {
+            ServiceRole role = claim.endpoint().role();
+            if (!claim.isRetained() && locations.size() < MAX_LISTED) {
+                services.add(role == null ? "" : servicesOf(claim).getFirst().lowerCase());
+                IpAddress address = claim.endpoint().addresses().getFirst();
+                locations.putIfAbsent(
+                        address, address + (claim.owner().isEmpty() ? " (static)" : " on node " + claim.owner()));
+            }
+        }
+        boolean isOneService = services.size() == 1 && !services.contains("");
+        return locations.size() < 2 || isOneService ? List.of() : List.copyOf(locations.values());
+    }
+
+    /**
+     * Returns at most one IPv4 and one IPv6 address of the endpoint. For each IP version, this is the first address
+     * that is assignable in the network.
+     */
+    private static List<IpAddress> reachable(Claim claim, GossipedPeers.Addresses network) {
+        var addresses = new ArrayList<IpAddress>();
+        for (IpAddress address : claim.endpoint().addresses()) {
+            boolean isFirst = addresses.stream().noneMatch(other -> other.isIpv4() == address.isIpv4());
+            if (isFirst && network.admits(address)) {
+                addresses.add(address);
+            }
+        }
+        return addresses;
+    }
+}

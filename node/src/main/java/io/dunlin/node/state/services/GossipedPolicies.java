@@ -1,0 +1,252 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.state.records.PolicyRecord;
+import io.dunlin.node.state.records.PolicyRecord.Revision;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The access policies of one network, as its nodes share them through gossip. Guarded by the node's lock.
+ * <ol>
+ *   <li>{@link #set} creates a revision that is greater than any that this node knows.
+ *   <li>{@link #learn} adopts the greatest revision of which some node announces all parts.
+ *   <li>Every node of the network announces what it has set or adopted. A policy therefore outlives its writer, and a
+ *       new node receives it together with the endpoints of any node that could call it.
+ *   <li>A row that disappears changes nothing. Rules are removed only by a later revision without rules.
+ * </ol>
+ *
+ * <p>All names of services are in lower case.
+ */
+public final class GossipedPolicies {
+    /** The memory for a network's policies, in bytes. It holds about 100,000 rules. */
+    static final long MAX_WEIGHT = 32L << 20;
+
+    /**
+     * The number of removals that are remembered. If a node returns from a partition with rules whose removal has been
+     * forgotten, those rules apply again.
+     */
+    static final int MAX_REMOVALS = 256;
+
+    private final String self;
+    private final Vni vni;
+    private final Announcer announcer;
+    private final Map<String, PolicyRevision> known = new TreeMap<>();
+    private final SortedSet<String> malformed = new TreeSet<>();
+    private final SortedSet<String> skipped = new TreeSet<>();
+    private long weight;
+
+    /** The greatest revision among the removals that are no longer remembered. */
+    private @Nullable Revision lastForgotten;
+
+    /** Writes this node's rows of the table {@value PolicyRecord#TABLE}. */
+    @FunctionalInterface
+    public interface Announcer {
+        /** Writes a row, or removes it if the value is null. */
+        void announce(String key, @Nullable Bytes value);
+    }
+
+    public GossipedPolicies(String self, Vni vni, Announcer announcer) {
+        this.self = self;
+        this.vni = vni;
+        this.announcer = announcer;
+    }
+
+    public AccessPolicy get(String service) {
+        PolicyRevision current = known.get(service);
+        return current == null ? AccessPolicy.OPEN : current.policy();
+    }
+
+    /** Returns the services that have rules, or whose rules were removed. */
+    public Set<String> services() {
+        return Set.copyOf(known.keySet());
+    }
+
+    /** Returns a snapshot of the known revisions by service, including the removals. */
+    Map<String, PolicyRevision> revisions() {
+        return Map.copyOf(known);
+    }
+
+    /** Adopts and announces stored revisions. Call this before any other revision is known. */
+    void restore(Map<String, PolicyRevision> stored) {
+        stored.forEach(this::adopt);
+    }
+
+    /**
+     * Replaces a service's policy, and announces it.
+     *
+     * @throws IllegalStateException if the network has too many rules
+     */
+    public void set(String service, AccessPolicy policy, long nowMillis) {
+        PolicyRevision before = known.get(service);
+        // The writer's clock may be behind that of the previous writer.
+        long time = before == null
+                ? nowMillis
+                : Math.max(nowMillis, before.revision().time() + 1);
+        var after = PolicyRevision.of(new Revision(time, self), policy);
+        if (!fits(service, after)) {
+            throw new IllegalStateException("the rules of service \"" + service + "\" exceed the " + (MAX_WEIGHT >> 20)
+                    + " MB for a network's policies: remove the rules of unused services");
+        }
+        adopt(service, after);
+        forgetOldRemovals();
+    }
+
+    /**
+     * Adopts the revisions that are newer than the known ones.
+     *
+     * @param table all rows of the gossip table
+     * @param hasLocalBackend selects the services whose policy is adopted even beyond the memory limit
+     * @return whether a policy may have changed
+     */
+    public boolean learn(SortedSet<Row> table, Predicate<String> hasLocalBackend) {
+        malformed.clear();
+        skipped.clear();
+        boolean hasChanged = false;
+        for (Row row : table.subSet(before(RowKey.lowerBound(vni)), before(RowKey.upperBound(vni)))) {
+            String service = PolicyRecord.serviceOfFirstPart(row.key()).orElse(null);
+            PolicyRevision newer = service == null || row.owner().equals(self) ? null : newer(service, row, table);
+            if (service == null || newer == null) {
+                continue;
+            }
+            if (newer.policy().isOpen() && !known.containsKey(service) && isForgotten(newer.revision())) {
+                continue;
+            }
+            if (fits(service, newer) || hasLocalBackend.test(service)) {
+                adopt(service, newer);
+                hasChanged = true;
+            } else {
+                skipped.add(service);
+            }
+        }
+        forgetOldRemovals();
+        return hasChanged;
+    }
+
+    /** Returns the revision that starts with the given row, if it is complete and newer than the known one. */
+    private @Nullable PolicyRevision newer(String service, Row first, SortedSet<Row> table) {
+        Revision revision = PolicyRecord.revisionOf(first.value()).orElse(null);
+        PolicyRevision current = known.get(service);
+        if (revision != null && current != null && revision.compareTo(current.revision()) <= 0) {
+            return null;
+        }
+        if (revision == null
+                || !LegalName.isLegal(service)
+                || !service.equals(service.toLowerCase(Locale.ROOT))
+                || PolicyRecord.decode(first.value()).isEmpty()) {
+            malformed.add(first.owner());
+            return null;
+        }
+        return PolicyRevision.assemble(
+                        revision, part -> valueOf(table, PolicyRecord.key(vni, service, part), first.owner()))
+                .orElse(null);
+    }
+
+    private static @Nullable Bytes valueOf(SortedSet<Row> table, String key, String owner) {
+        return table.subSet(before(key), before(key + '\0')).stream()
+                .filter(row -> row.owner().equals(owner))
+                .findFirst()
+                .map(Row::value)
+                .orElse(null);
+    }
+
+    /** Returns a bound for range queries, which sorts before all rows with the given key. */
+    private static Row before(String key) {
+        return new Row("", key, Bytes.EMPTY, "", -1, 0);
+    }
+
+    private boolean fits(String service, PolicyRevision after) {
+        PolicyRevision before = known.get(service);
+        long growth = after.weight() - (before == null ? 0 : before.weight());
+        return growth <= 0 || weight + growth <= MAX_WEIGHT;
+    }
+
+    private void adopt(String service, PolicyRevision after) {
+        PolicyRevision before = known.put(service, after);
+        weight += after.weight();
+        for (int part = 0; part < after.rows().size(); part++) {
+            announcer.announce(
+                    PolicyRecord.key(vni, service, part), after.rows().get(part));
+        }
+        if (before != null) {
+            release(service, before, after.rows().size());
+        }
+    }
+
+    /** Withdraws the rows of a replaced revision, starting at the first one that was not overwritten. */
+    private void release(String service, PolicyRevision replaced, int firstPart) {
+        weight -= replaced.weight();
+        for (int part = firstPart; part < replaced.rows().size(); part++) {
+            announcer.announce(PolicyRecord.key(vni, service, part), null);
+        }
+    }
+
+    /** Returns whether a removal is too old to keep. Adopting it would make the nodes announce it to each other forever. */
+    private boolean isForgotten(Revision removal) {
+        return lastForgotten != null && removal.compareTo(lastForgotten) <= 0;
+    }
+
+    private void forgetOldRemovals() {
+        known.entrySet().stream()
+                .filter(entry -> entry.getValue().policy().isOpen())
+                .sorted(Map.Entry.<String, PolicyRevision>comparingByValue(
+                                Comparator.comparing(PolicyRevision::revision))
+                        .thenComparing(Map.Entry.comparingByKey())
+                        .reversed())
+                .skip(MAX_REMOVALS)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::forget);
+    }
+
+    private void forget(String service) {
+        PolicyRevision forgotten = known.remove(service);
+        if (forgotten != null) {
+            release(service, forgotten, 0);
+            lastForgotten = isForgotten(forgotten.revision()) ? lastForgotten : forgotten.revision();
+        }
+    }
+
+    /** Withdraws this node's rows, because it leaves the network. The policies remain known. */
+    public void withdraw() {
+        known.forEach((service, current) -> release(service, current, 0));
+    }
+
+    /** Returns what keeps this node from applying the policies as they were written, for the health report. */
+    public List<String> faults() {
+        var all = new ArrayList<String>();
+        known.forEach((service, current) -> {
+            if (current.unknownRules() > 0) {
+                all.add(current.unknownRules() + " rule(s) of service " + service
+                        + " need a later version, and allow nothing here: upgrade this node");
+            }
+        });
+        if (!malformed.isEmpty()) {
+            all.add("node " + malformed.first() + " announces a malformed policy, which is ignored");
+        }
+        if (!skipped.isEmpty()) {
+            all.add("the rules of service " + skipped.first() + " exceed the " + (MAX_WEIGHT >> 20)
+                    + " MB for a network's policies, and apply only to backends: remove the rules of unused services");
+        }
+        return all;
+    }
+
+    /** Returns whether the last {@link #learn} left out a policy for lack of memory. */
+    public boolean hasSkipped() {
+        return !skipped.isEmpty();
+    }
+}

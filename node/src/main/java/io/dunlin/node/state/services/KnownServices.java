@@ -1,0 +1,441 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.lb.Backend;
+import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.Readiness;
+import io.dunlin.lb.Service;
+import io.dunlin.lb.ServiceTable;
+import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.node.ClusterStats;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.LogOnce;
+import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.RowConsumer;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services, backends and endpoint names of a node's networks, combined from local state and gossip. Changes are
+ * recorded individually. {@link #publishPending} publishes all recorded changes as one snapshot, and
+ * {@link #publishAndNotify} also notifies the watchers. Because watchers may call back into the node,
+ * {@code publishAndNotify} must be the last action under the lock. Guarded by the node's lock, except that any thread
+ * may read the snapshots.
+ */
+public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
+    private static final PrintableLog LOG = PrintableLog.of(KnownServices.class);
+
+    /**
+     * The sentinel gossip generation number for local and statically configured endpoints. It is lower than any real
+     * generation number, so these endpoints take precedence over endpoints learned through gossip.
+     */
+    private static final long LOCAL_GENERATION = -1;
+
+    private final String self;
+    private final LongSupplier nanoClock;
+
+    /**
+     * The service table. Published with release semantics, and read with acquire semantics for each packet to a service
+     * and each DNS query.
+     */
+    private final AtomicReference<ServiceTable> table;
+
+    private final AtomicReference<ServiceDirectory> directory;
+
+    private final ServedNetworks served;
+    private final Isolation isolation = new Isolation();
+    private final Runnable onPublished;
+    private final Runnable onChanged;
+    private final ServiceWatches watches;
+    private final RejectionLog refusals;
+    private final PeerNames peerNames;
+
+    private final ServiceDefinitions definitions = new ServiceDefinitions();
+    private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
+    private final EndpointClaims endpoints = new EndpointClaims();
+    private final EndpointAliases endpointAliases = new EndpointAliases();
+    private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
+    private final LogOnce warned = new LogOnce();
+    private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
+    private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
+
+    /**
+     * Creates an empty service registry.
+     *
+     * @param onPublished runs after the data path's services or backends have changed; must return quickly
+     * @param onChanged runs when services or their backends may have changed; it may itself modify them
+     */
+    public KnownServices(
+            String self,
+            LongSupplier nanoClock,
+            RejectionLog refusals,
+            ErrorLog errors,
+            Runnable onPublished,
+            Runnable onChanged) {
+        this.refusals = refusals;
+        this.onPublished = onPublished;
+        this.onChanged = onChanged;
+        this.watches = new ServiceWatches(errors);
+        this.served = new ServedNetworks();
+        this.self = self;
+        this.peerNames = new PeerNames(self);
+        this.nanoClock = nanoClock;
+        this.table = new AtomicReference<>(ServiceTable.empty(self));
+        this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
+    }
+
+    /**
+     * Returns the service table that the data path uses for load balancing. It is always at least as recent as the
+     * {@linkplain #directory service directory}.
+     */
+    public AtomicReference<ServiceTable> table() {
+        return table;
+    }
+
+    /**
+     * Returns the service directory that the DNS server uses. It holds the same services as the service table, together
+     * with their DNS names.
+     */
+    public AtomicReference<ServiceDirectory> directory() {
+        return directory;
+    }
+
+    /**
+     * Returns the set of networks that have services. The data path checks this set before it looks up a packet in the
+     * service table.
+     */
+    public ServedNetworks served() {
+        return served;
+    }
+
+    /** Returns the filter for isolated endpoints, which this registry tells about the ingress endpoints. */
+    public Isolation isolation() {
+        return isolation;
+    }
+
+    public ServiceDefinitions definitions() {
+        return definitions;
+    }
+
+    // Networks.
+
+    /**
+     * Registers a network that this node has attached to. The services and endpoints already known in that network are
+     * published by the next {@link #publishAndNotify}.
+     */
+    public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
+        networks.put(vni, addresses);
+        publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
+        changedServices.addAll(definitions.namesIn(vni));
+        changedEndpoints.addAll(endpoints.namesIn(vni));
+        definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
+    }
+
+    /**
+     * Unregisters a network that this node is leaving, and removes its services and DNS names. The network's watchers
+     * are removed by the next {@link #publishAndNotify}.
+     */
+    public void closed(Vni vni) {
+        networks.remove(vni);
+        changedServices.addAll(definitions.namesIn(vni));
+        changedEndpoints.addAll(endpoints.namesIn(vni));
+        watches.closeNetwork(vni);
+        publishPending();
+        publish(directory.getPlain().with(edit -> edit.removeZone(vni)));
+        served.remove(vni.value());
+    }
+
+    // Services.
+
+    /** Returns the registry of service watchers. */
+    public ServiceWatches watches() {
+        return watches;
+    }
+
+    /**
+     * Returns the status of the named service in the data path's service table, or empty if there is no such service.
+     * The name is case-insensitive.
+     */
+    public Optional<ServiceStatus> status(NameInNetwork name) {
+        ServiceTable current = table.getPlain();
+        Service service = current.service(name.vni().value(), name.lowerCase());
+        ServiceRecord record = definitions.service(name);
+        if (service == null || record == null) {
+            return Optional.empty();
+        }
+        Map<Backend, Integer> flows = current.flows(name.vni().value(), service.name());
+        List<ServiceStatus.BackendStatus> backends = service.backends().stream()
+                .map(backend -> new ServiceStatus.BackendStatus(
+                        backend.name(),
+                        backend.node(),
+                        backend.addresses(),
+                        backend.weight(),
+                        backend.state(),
+                        flows.getOrDefault(backend, 0)))
+                .toList();
+        return Optional.of(
+                new ServiceStatus(record.spec(), record.creator(), definitions.announcersOf(name), backends));
+    }
+
+    /** Returns the status of all services of a network, sorted by name. */
+    public List<ServiceStatus> all(Vni vni) {
+        return definitions.namesIn(vni).stream()
+                .map(this::status)
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparing(status -> status.spec().name()))
+                .toList();
+    }
+
+    /** Replaces the aliases of a service in an open network, and publishes them immediately. */
+    public void setAliases(Vni vni, String service, List<String> aliases) {
+        publish(directory.getPlain().with(edit -> edit.putAliases(vni, service, aliases)));
+    }
+
+    /** Records a service that this node announces, or removes it if the record is null. */
+    public void announce(String key, @Nullable ServiceRecord record) {
+        peerNames.setLocalService(key, record != null);
+        changedServices.addAll(
+                definitions.put(self, key, record == null ? null : new Announcement(record, self, false)));
+    }
+
+    @Override
+    public String self() {
+        return self;
+    }
+
+    @Override
+    public void put(Row row) {
+        ServiceRecord record = recordIn(row);
+        if (record == null) {
+            changedServices.addAll(definitions.put(row.owner(), row.key(), null));
+            return;
+        }
+        var announcement = new Announcement(record, row.owner(), false);
+        changedServices.addAll(definitions.put(row.owner(), row.key(), announcement));
+        GossipedPeers.Addresses network = networks.get(record.vni());
+        if (network != null) {
+            validate(announcement, network);
+        }
+    }
+
+    private @Nullable ServiceRecord recordIn(Row row) {
+        ServiceRecord record = refusals.decode(row, "service", ServiceRecord::decode);
+        if (record == null) {
+            return null;
+        }
+        if (!record.key().equals(row.key())) {
+            refusals.reject(
+                    ClusterStats.Refusal.KEY,
+                    row.owner(),
+                    "the service row \"" + row.key() + "\" contains a record for \"" + record.key() + "\"");
+            return null;
+        }
+        return record;
+    }
+
+    /**
+     * Validates the virtual IPs of an announced service, and counts a rejection for each one that is not assignable in
+     * the network. A service with such a virtual IP is ignored.
+     */
+    private void validate(Announcement announcement, GossipedPeers.Addresses network) {
+        for (IpAddress vip : announcement.record().vips()) {
+            if (!network.admits(vip)) {
+                refusals.reject(
+                        ClusterStats.Refusal.ADDRESS,
+                        announcement.announcer(),
+                        "its service \"" + announcement.record().key() + "\" has the virtual IP " + vip
+                                + ", which is not assignable in VNI "
+                                + announcement.record().vni());
+            }
+        }
+    }
+
+    @Override
+    public void remove(Row row, boolean hasFailed) {
+        Announcement before = definitions.announcement(row.owner(), row.key());
+        Announcement held =
+                hasFailed && before != null ? new Announcement(before.record(), before.announcer(), true) : null;
+        changedServices.addAll(definitions.put(row.owner(), row.key(), held));
+    }
+
+    @Override
+    public void discardRetained(String table, String owner) {
+        for (Announcement announcement : definitions.allOf(owner)) {
+            if (announcement.isHeld()) {
+                changedServices.addAll(
+                        definitions.put(owner, announcement.record().key(), null));
+            }
+        }
+    }
+
+    // Endpoints.
+
+    /** Registers a watcher for local and statically configured endpoints, and for changes of their records. */
+    public void watchOwnEndpoints(GossipedPeers.EndpointWatcher watcher) {
+        ownEndpointWatchers.add(watcher);
+    }
+
+    /** Replaces the aliases of endpoints with those that the managers have granted. */
+    public void setEndpointAliases(Allocations allocations) {
+        endpointAliases.update(allocations);
+    }
+
+    /** Adds a local or statically configured endpoint. */
+    public void attached(String owner, String name, EndpointRecord endpoint) {
+        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        peerNames.countLocalEndpoint(endpoint.vni(), name, 1);
+        entered(claim);
+        ownEndpointWatchers.forEach(watcher -> watcher.entered(claim));
+    }
+
+    public void detached(String owner, String name, EndpointRecord endpoint) {
+        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+        peerNames.countLocalEndpoint(endpoint.vni(), name, -1);
+        left(claim);
+        ownEndpointWatchers.forEach(watcher -> watcher.left(claim));
+    }
+
+    @Override
+    public void entered(Claim claim) {
+        countIngress(claim, 1);
+        endpoints.add(claim, nanoClock.getAsLong(), changedServices);
+        changedEndpoints.add(EndpointClaims.nameOf(claim));
+    }
+
+    @Override
+    public void left(Claim claim) {
+        countIngress(claim, -1);
+        endpoints.leave(claim, changedServices);
+        changedEndpoints.add(EndpointClaims.nameOf(claim));
+    }
+
+    private void countIngress(Claim claim, int change) {
+        if (!claim.isRetained() && claim.isIngress()) {
+            isolation.countIngress(claim.endpoint().vni(), claim.endpoint().addresses(), change);
+        }
+    }
+
+    // Publishing.
+
+    /**
+     * Publishes the pending changes and notifies the watchers. Must be the last action under the node's lock, because
+     * watchers may call back into the node.
+     */
+    public void publishAndNotify() {
+        publishPending();
+        watches.notifyWatchers(this::status);
+    }
+
+    /** Publishes the pending changes atomically. Watchers are notified by the next {@link #publishAndNotify}. */
+    public void publishPending() {
+        boolean isTouched = true;
+        while (isTouched) {
+            isTouched = !changedServices.isEmpty();
+            publishChanges();
+            if (isTouched) {
+                onChanged.run();
+            }
+        }
+    }
+
+    private void publishChanges() {
+        var changes = new DirectoryChanges(table.getPlain());
+        for (NameInNetwork name : changedServices) {
+            GossipedPeers.Addresses network = networks.get(name.vni());
+            var reported = new HashMap<Backend, Readiness>();
+            Service service = network == null ? null : service(name, network, reported);
+            changes.setService(name, service, reported);
+            peerNames.setService(name, service != null);
+        }
+        for (NameInNetwork name : changedEndpoints) {
+            GossipedPeers.Addresses network = networks.get(name.vni());
+            NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
+            changes.setEndpoint(name, endpoint);
+            peerNames.setEndpoint(name, endpoint != null);
+            endpointAliases.onChanged(name);
+            if (network != null) {
+                warnIfShared(name);
+            }
+        }
+        changes.setQualifiedOnly(peerNames.takeChanges());
+        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf));
+        changedServices.clear();
+        changedEndpoints.clear();
+        endpoints.expireDrainDeadlines();
+        if (!changes.isEmpty()) {
+            Set<NameInNetwork> services = changes.services();
+            services.forEach(name -> served.add(name.vni().value()));
+            publish(directory.getPlain().with(changes::applyTo));
+            if (!services.isEmpty()) {
+                onPublished.run();
+                watches.changed(services);
+            }
+        }
+    }
+
+    /**
+     * Publishes the service table before the service directory, so that DNS never returns a virtual IP that the data
+     * path does not load-balance yet.
+     */
+    private void publish(ServiceDirectory after) {
+        table.setRelease(after.table());
+        directory.setRelease(after);
+    }
+
+    /**
+     * Logs a warning if several endpoints have the same name. Backends of the same service are exempt, because they
+     * legitimately have the same name when all nodes use the same configuration file.
+     */
+    private void warnIfShared(NameInNetwork name) {
+        List<String> locations = endpoints.unrelatedDuplicates(name);
+        if (!locations.isEmpty() && warned.isNew(name + " " + locations)) {
+            LOG.warn(
+                    "node {}: VNI {} has several endpoints called {}: {}; the name resolves to all of them: give each a unique name, or make them backends of one service",
+                    self,
+                    name.vni(),
+                    name.lowerCase(),
+                    String.join(", ", locations));
+        }
+    }
+
+    private @Nullable Service service(
+            NameInNetwork name, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
+        ServiceRecord record = definitions.service(name);
+        if (record == null || !record.vips().stream().allMatch(network::admits)) {
+            return null;
+        }
+        ServiceSpec spec = record.spec();
+        return new Service(
+                name.vni(),
+                spec.name(),
+                spec.mode(),
+                spec.vips(),
+                spec.ports(),
+                spec.strategy(),
+                spec.prefersLocal(),
+                spec.timeouts(),
+                endpoints.backendsOf(name, network, readiness));
+    }
+}

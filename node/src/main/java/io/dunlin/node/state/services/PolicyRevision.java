@@ -1,0 +1,79 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
+import io.dunlin.node.state.records.PolicyRecord;
+import io.dunlin.node.state.records.PolicyRecord.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A complete revision of a service's policy.
+ *
+ * @param rows the encoded parts as their writer made them, so that passing them on loses no field of a later version
+ * @param unknownRules the number of rules that this version cannot parse, and that therefore allow nothing
+ */
+record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, int unknownRules) {
+    /** A rule for an address that no endpoint or client has. It keeps a policy closed whose rules are all unknown. */
+    private static final AccessRule NOBODY = AccessRule.parse("255.255.255.255/32");
+
+    PolicyRevision {
+        rows = List.copyOf(rows);
+    }
+
+    static PolicyRevision of(Revision revision, AccessPolicy policy) {
+        List<Bytes> rows = PolicyRecord.split(revision, policy).stream()
+                .map(PolicyRecord::encode)
+                .toList();
+        return new PolicyRevision(revision, policy, rows, 0);
+    }
+
+    /**
+     * Assembles a revision from the rows of one node. Returns empty if a part is missing, malformed or of another
+     * revision, so that a change takes effect as a whole or not at all.
+     *
+     * @param parts returns the row with a given index, or null if there is none
+     */
+    static Optional<PolicyRevision> assemble(Revision revision, IntFunction<@Nullable Bytes> parts) {
+        var rows = new ArrayList<Bytes>();
+        var texts = new ArrayList<String>();
+        PolicyRecord first = null;
+        do {
+            Bytes row = parts.apply(rows.size());
+            PolicyRecord part = row == null ? null : PolicyRecord.decode(row).orElse(null);
+            if (row == null || part == null || !part.revision().equals(revision) || part.part() != rows.size()) {
+                return Optional.empty();
+            }
+            first = first == null ? part : first;
+            rows.add(row);
+            texts.addAll(part.rules());
+        } while (rows.size() < first.parts());
+        return texts.size() > AccessPolicy.MAX_RULES
+                ? Optional.empty()
+                : Optional.of(parse(revision, first.isAudit(), texts, rows));
+    }
+
+    private static PolicyRevision parse(Revision revision, boolean isAudit, List<String> texts, List<Bytes> rows) {
+        var rules = new ArrayList<AccessRule>();
+        int unknown = 0;
+        for (String text : texts) {
+            try {
+                rules.add(AccessRule.parse(text));
+            } catch (IllegalArgumentException _) {
+                unknown++;
+            }
+        }
+        AccessPolicy policy = AccessPolicy.of(rules.isEmpty() && unknown > 0 ? List.of(NOBODY) : rules);
+        return new PolicyRevision(revision, isAudit ? policy.audit() : policy, rows, unknown);
+    }
+
+    /** Returns an estimate of the memory that this revision uses, in bytes. */
+    long weight() {
+        return 256L * (1 + policy.rules().size())
+                + 3L * rows.stream().mapToInt(Bytes::length).sum();
+    }
+}

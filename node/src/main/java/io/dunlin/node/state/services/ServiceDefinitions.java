@@ -1,0 +1,203 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The service definitions announced by all nodes, including this one. If several definitions have the same name, the
+ * oldest wins, regardless of which node announces it. If several services have the same virtual IP, the oldest service
+ * keeps it and the others are ignored. All nodes resolve these conflicts identically. Guarded by the node's lock.
+ */
+public final class ServiceDefinitions {
+    /**
+     * A service as announced by one node.
+     *
+     * @param isHeld whether that node has failed. The service is retained, because it may have backends on other nodes
+     */
+    record Announcement(ServiceRecord record, String announcer, boolean isHeld) {
+        static final Comparator<Announcement> OLDEST_FIRST = Comparator.comparing(
+                        Announcement::record, ServiceRecord.OLDEST_FIRST)
+                .thenComparing(announcement -> announcement.record().spec().name())
+                .thenComparing(Announcement::isHeld)
+                .thenComparing(Announcement::announcer);
+
+        NameInNetwork name() {
+            return NameInNetwork.of(record.vni(), record.spec().name());
+        }
+    }
+
+    private record Row(String announcer, String key) {}
+
+    private record Vip(Vni vni, IpAddress address) {}
+
+    private final Map<Row, Announcement> rows = new HashMap<>();
+    private final Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
+    private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
+    private final Set<NameInNetwork> contested = new HashSet<>();
+
+    /**
+     * Adds, replaces or removes the service announcement that a node has made under the given gossip table key.
+     *
+     * @param announcement the announcement, or null to remove it
+     * @return the names of the services that may have changed
+     */
+    Set<NameInNetwork> put(String announcer, String key, @Nullable Announcement announcement) {
+        var touched = new HashSet<NameInNetwork>();
+        var row = new Row(announcer, key);
+        Announcement before = announcement == null ? rows.remove(row) : rows.put(row, announcement);
+        if (before != null) {
+            touch(before.name(), touched);
+            remove(byName, before.name(), before);
+            vipsOf(before).forEach(vip -> remove(byVip, vip, before));
+        }
+        if (announcement != null) {
+            byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+                    .add(announcement);
+            vipsOf(announcement)
+                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+                            .add(announcement));
+            touch(announcement.name(), touched);
+        }
+        touched.forEach(this::updateContested);
+        return touched;
+    }
+
+    private void updateContested(NameInNetwork name) {
+        TreeSet<Announcement> all = byName.get(name);
+        if (all != null && !all.first().record().equals(all.last().record())) {
+            contested.add(name);
+        } else {
+            contested.remove(name);
+        }
+    }
+
+    /** Returns a copy of the names that have definitions of different ages or creators. */
+    public List<NameInNetwork> contestedNames() {
+        return List.copyOf(contested);
+    }
+
+    /**
+     * Returns the service announcement that a node has made under the given gossip table key, or null if there is none.
+     */
+    @Nullable
+    Announcement announcement(String announcer, String key) {
+        return rows.get(new Row(announcer, key));
+    }
+
+    /** Returns all service announcements made by a node. */
+    List<Announcement> allOf(String announcer) {
+        var all = new ArrayList<Announcement>();
+        rows.forEach((row, announcement) -> {
+            if (row.announcer().equals(announcer)) {
+                all.add(announcement);
+            }
+        });
+        return all;
+    }
+
+    /** Returns all service announcements for a network. */
+    List<Announcement> allIn(Vni vni) {
+        return rows.values().stream()
+                .filter(announcement -> announcement.record().vni().equals(vni))
+                .toList();
+    }
+
+    /**
+     * Marks a service as changed. All other services that claim one of its virtual IPs are marked too, because
+     * ownership of those addresses may have changed.
+     */
+    private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
+        touched.add(name);
+        var vips = new HashSet<Vip>();
+        byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST))
+                .forEach(announcement -> vips.addAll(vipsOf(announcement)));
+        for (Vip vip : vips) {
+            byVip.getOrDefault(vip, new TreeSet<>(Announcement.OLDEST_FIRST))
+                    .forEach(other -> touched.add(other.name()));
+        }
+    }
+
+    private static List<Vip> vipsOf(Announcement announcement) {
+        return announcement.record().vips().stream()
+                .map(address -> new Vip(announcement.record().vni(), address))
+                .toList();
+    }
+
+    private static <K, S extends Set<Announcement>> void remove(Map<K, S> all, K key, Announcement announcement) {
+        all.computeIfPresent(key, (_, of) -> {
+            of.remove(announcement);
+            return of.isEmpty() ? null : of;
+        });
+    }
+
+    /** Returns the oldest definition with the given name, or null if there is none. */
+    @Nullable
+    public ServiceRecord oldest(NameInNetwork name) {
+        TreeSet<Announcement> all = byName.get(name);
+        return all == null ? null : all.first().record();
+    }
+
+    /**
+     * Returns the effective definition of the named service. Returns null if no node announces the service, or if one
+     * of its virtual IPs belongs to an older service.
+     */
+    @Nullable
+    public ServiceRecord service(NameInNetwork name) {
+        ServiceRecord record = oldest(name);
+        if (record == null) {
+            return null;
+        }
+        for (IpAddress address : record.vips()) {
+            if (!name.equals(ownerOf(record.vni(), address))) {
+                return null;
+            }
+        }
+        return record;
+    }
+
+    /** Returns the name of the service that owns the given virtual IP, or null if no service does. */
+    @Nullable
+    public NameInNetwork ownerOf(Vni vni, IpAddress address) {
+        TreeSet<Announcement> all = byVip.get(new Vip(vni, address));
+        if (all == null) {
+            return null;
+        }
+        for (Announcement announcement : all) {
+            if (announcement.record().equals(oldest(announcement.name()))) {
+                return announcement.name();
+            }
+        }
+        return null;
+    }
+
+    /** Returns the live nodes that announce the winning (oldest) definition of the named service. */
+    List<String> announcersOf(NameInNetwork name) {
+        return byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST)).stream()
+                .filter(announcement ->
+                        !announcement.isHeld() && announcement.record().equals(oldest(name)))
+                .map(Announcement::announcer)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the names of all announced services in a network. */
+    Set<NameInNetwork> namesIn(Vni vni) {
+        var names = new HashSet<NameInNetwork>();
+        byName.keySet().forEach(name -> {
+            if (name.vni().equals(vni)) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+}

@@ -1,0 +1,100 @@
+package io.dunlin.node.state.services;
+
+import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.ServiceWatcher;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/**
+ * Tracks service watchers and their pending notifications. A watcher may call back into the node and cause further
+ * changes. Those changes are delivered after all watchers have received the earlier ones. If a watcher throws, the
+ * exception is logged and the other watchers are still notified. Guarded by the node's lock, except that any thread may
+ * unregister a watcher.
+ */
+public final class ServiceWatches {
+    private final ErrorLog errors;
+    private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread may remove a watch
+    private final Set<NameInNetwork> pending = new LinkedHashSet<>();
+    private final List<Watch> closing = new ArrayList<>();
+    private boolean isNotifying;
+
+    /**
+     * A watcher registration. Registrations are compared by identity, because the same watcher may be registered twice.
+     */
+    private static final class Watch {
+        final Vni vni;
+        final ServiceWatcher watcher;
+
+        Watch(Vni vni, ServiceWatcher watcher) {
+            this.vni = vni;
+            this.watcher = watcher;
+        }
+    }
+
+    ServiceWatches(ErrorLog errors) {
+        this.errors = errors;
+    }
+
+    /**
+     * Registers a watcher for a network's services. The watcher stays registered until the returned handle or the
+     * network is closed.
+     */
+    public AutoCloseable add(Vni vni, ServiceWatcher watcher) {
+        var watch = new Watch(vni, watcher);
+        watches.add(watch);
+        return () -> watches.remove(watch);
+    }
+
+    /** Queues notifications for the next {@link #notifyWatchers}. */
+    void changed(Collection<NameInNetwork> services) {
+        pending.addAll(services);
+    }
+
+    /** Removes the watches of a closed network once their pending notifications have been delivered. */
+    void closeNetwork(Vni vni) {
+        watches.stream().filter(watch -> watch.vni.equals(vni)).forEach(closing::add);
+    }
+
+    /**
+     * Delivers the pending notifications to the watchers.
+     *
+     * @param status looks up the current status of a service at the time of each notification
+     */
+    void notifyWatchers(Function<NameInNetwork, Optional<ServiceStatus>> status) {
+        if (isNotifying) {
+            return; // a reentrant call from a watcher; the outer call delivers the new changes
+        }
+        isNotifying = true;
+        try {
+            while (!pending.isEmpty()) {
+                List<NameInNetwork> batch = List.copyOf(pending);
+                pending.clear();
+                batch.forEach(service -> notifyWatchers(service, status));
+            }
+            watches.removeAll(closing);
+            closing.clear();
+        } finally {
+            isNotifying = false;
+        }
+    }
+
+    private void notifyWatchers(NameInNetwork service, Function<NameInNetwork, Optional<ServiceStatus>> status) {
+        for (Watch watch : watches) {
+            if (watch.vni.equals(service.vni())) {
+                try {
+                    watch.watcher.changed(service.lowerCase(), status.apply(service));
+                } catch (RuntimeException e) {
+                    errors.record("service watcher", e);
+                }
+            }
+        }
+    }
+}

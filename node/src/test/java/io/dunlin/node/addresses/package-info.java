@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.addresses;
-
-import org.jspecify.annotations.NullMarked;

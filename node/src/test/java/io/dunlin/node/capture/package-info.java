@@ -1,5 +1,0 @@
-/** Tests of the taps, the rings and the pcapng stream, without a node. */
-@NullMarked
-package io.dunlin.node.capture;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.edge.dns;
+
+import org.jspecify.annotations.NullMarked;

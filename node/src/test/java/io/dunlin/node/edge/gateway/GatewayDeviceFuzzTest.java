@@ -1,0 +1,139 @@
+package io.dunlin.node.edge.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.node.GatewayRules;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.IpCheck;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.InternetChecksum;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.IpProtocol;
+import io.dunlin.vxlan.wire.Ipv4Header;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Sends arbitrary egress packets from a workload. Nothing may fail, and each packet gets at most one reply, addressed
+ * to its sender. The host socket thread is never started, so no socket is opened.
+ *
+ * <p>An input is a sequence of packets, each a byte that selects the fields to repair, a two-byte length, and the data.
+ */
+class GatewayDeviceFuzzTest {
+    private static final IpAddress WORKLOAD = IpAddress.parse("10.0.0.2");
+    private static final IpAddress WORKLOAD_IPV6 = IpAddress.parse("fd00::2");
+    private static final int MTU = 1450;
+    private static final int LEAST = 3;
+    private static final Pings NO_PINGS = new Pings((_, _) -> null);
+
+    @FuzzTest
+    void survivesAnyPackets(byte[] data) throws IOException {
+        take(data);
+    }
+
+    @Tag("slow")
+    @Test
+    void survivesThousandsOfRandomOnes() throws IOException {
+        var random = new Random(31);
+        for (int i = 0; i < 3000; i++) {
+            var data = new byte[random.nextInt(600)];
+            random.nextBytes(data);
+            for (int at = 0; at + LEAST < data.length; at += 100) { // 97-byte packets with a valid IP version
+                data[at + 1] = 0;
+                data[at + 2] = 97;
+                data[at + LEAST] = (byte) (random.nextBoolean() ? 0x45 : 0x60);
+            }
+            take(data);
+        }
+    }
+
+    private static void take(byte[] data) throws IOException {
+        var errors = new ErrorLog("fuzzed");
+        var reach = new EgressPolicy(GatewayRules.DEFAULT.closePort(4789));
+        reach.opened(new Vni(4096), List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64")));
+        var budget = BufferBudget.ofHeap();
+        var sockets = new HostSockets(() -> 0, errors);
+        try (var batch = new PacketBatch(1, 65_535)) {
+            var gateway = new NetworkGateway("backend", MTU, reach, sockets, budget, NO_PINGS, () -> 0, new Random(1));
+            gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
+            var in = ByteBuffer.wrap(data);
+            while (in.remaining() > LEAST) {
+                int how = in.get();
+                var packet = new byte[Math.min(in.getShort() & 0x0fff, in.remaining())];
+                in.get(packet);
+                send(gateway, batch, how, packet);
+                checkAnswers(gateway, batch);
+            }
+            gateway.device().close();
+        }
+        sockets.close();
+        sockets.run(); // returns immediately
+        assertThat(errors.snapshot()).isEmpty();
+        assertThat(budget.used()).as("memory that was not released").isZero();
+    }
+
+    private static void send(NetworkGateway gateway, PacketBatch batch, int how, byte[] packet) {
+        batch.clear();
+        Memory memory = batch.memory();
+        int ip = batch.nextStart();
+        memory.put(ip, packet);
+        int i = batch.append(packet.length);
+        if ((how & 1) == 0 && packet.length >= 40) {
+            repair(memory, ip, packet.length);
+        }
+        IpCheck.check(batch, i);
+        if (batch.isDropped(i)) {
+            return;
+        }
+        int at = batch.transport(i);
+        if ((how & 2) == 0 && at != PacketBatch.NO_TRANSPORT) {
+            if (batch.protocol(i) == IpProtocol.UDP) {
+                UdpHeader.setDatagramLength(memory, at, ip + batch.length(i) - at);
+                batch.setChecksumPartial(i, at, at + UdpHeader.CHECKSUM);
+            } else if (batch.protocol(i) == IpProtocol.TCP) {
+                batch.setChecksumPartial(i, at, at + TcpHeader.CHECKSUM);
+            }
+        }
+        gateway.device().send(batch, i, i + 1);
+    }
+
+    /** Sets the workload's address and the header fields that random bytes would almost never get right. */
+    private static void repair(Memory memory, int ip, int bytes) {
+        if (IpHeader.version(memory, ip) == 4) {
+            memory.u16(ip + 2, bytes);
+            memory.u16(ip + 6, 0);
+            memory.i32(ip + 12, WORKLOAD.lowInt());
+            memory.u16(ip + 10, 0);
+            memory.u16(ip + 10, InternetChecksum.finish(InternetChecksum.sum(memory, ip, Ipv4Header.LENGTH)));
+        } else {
+            memory.u16(ip + 4, bytes - 40);
+            memory.i64(ip + 8, WORKLOAD_IPV6.high());
+            memory.i64(ip + 16, WORKLOAD_IPV6.low());
+        }
+    }
+
+    private static void checkAnswers(NetworkGateway gateway, PacketBatch batch) throws IOException {
+        batch.clear();
+        int answers = gateway.device().receive(batch);
+        assertThat(answers).isLessThanOrEqualTo(1);
+        if (answers > 0) {
+            int ip = batch.start(0);
+            assertThat(IpHeader.destination(batch.memory(), ip)).isIn(WORKLOAD, WORKLOAD_IPV6);
+            IpCheck.check(batch, 0);
+            assertThat(batch.dropReason(0)).as("the answer is a packet").isNull();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.edge.gateway;
+
+import org.jspecify.annotations.NullMarked;

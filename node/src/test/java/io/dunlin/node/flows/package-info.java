@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.flows;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.gateway;
-
-import org.jspecify.annotations.NullMarked;

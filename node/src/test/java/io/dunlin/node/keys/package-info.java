@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.keys;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.multicast;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.names;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.nat.probes;
+
+import org.jspecify.annotations.NullMarked;

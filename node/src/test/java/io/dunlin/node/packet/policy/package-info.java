@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.packet.policy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.packet.transit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.packet.workers;
+
+import org.jspecify.annotations.NullMarked;

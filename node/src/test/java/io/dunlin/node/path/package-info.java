@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.path;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.peers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.policy;
-
-import org.jspecify.annotations.NullMarked;

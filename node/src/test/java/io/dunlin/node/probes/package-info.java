@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.probes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.reconcile.loops;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.records;
-
-import org.jspecify.annotations.NullMarked;

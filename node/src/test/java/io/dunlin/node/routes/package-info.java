@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.routes;
-
-import org.jspecify.annotations.NullMarked;

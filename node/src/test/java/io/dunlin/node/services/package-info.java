@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.services;
-
-import org.jspecify.annotations.NullMarked;

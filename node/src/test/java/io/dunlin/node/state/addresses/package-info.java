@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.state.addresses;
+
+import org.jspecify.annotations.NullMarked;

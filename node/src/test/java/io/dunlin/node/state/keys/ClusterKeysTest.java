@@ -1,0 +1,576 @@
+package io.dunlin.node.state.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.Spi;
+import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.node.KeysConfig;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests key management across several nodes, with a manual clock and executor, and instant message delivery. */
+class ClusterKeysTest {
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** A duration longer than the grace period after which the first node generates keys. */
+    private static final Duration A_MINUTE = Duration.ofMinutes(1);
+
+    private final Map<String, TestNode> nodes = new TreeMap<>();
+    private final Queue<Runnable> messages = new ArrayDeque<>();
+    private PeerAuthenticator authenticator = PeerAuthenticator.NONE;
+    private long nowNanos = 1;
+    private long wallMillis = 1_700_000_000_000L;
+
+    /** An executor that runs its periodic task only when the test calls it. */
+    private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
+        Runnable tick = () -> {};
+        Duration interval = Duration.ZERO;
+
+        ManualExecutor() {
+            super(0);
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        @SuppressWarnings("NullAway") // the result is never used
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+            tick = task;
+            interval = Duration.ofNanos(unit.toNanos(delay));
+            return null;
+        }
+    }
+
+    private final class TestNode implements ClusterKeys.Node {
+        final String name;
+        final ManualExecutor thread = new ManualExecutor();
+        final ErrorLog errors;
+        final ClusterKeys keys;
+        final Set<String> unknown = new HashSet<>();
+        SecurityAssociations given = SecurityAssociations.NONE;
+        boolean knowsAllNodes;
+        boolean isEncrypting = true;
+        int memberQueries;
+        String reported = "";
+        int refusals;
+        List<String> gossipKeys = List.of();
+        List<SecretKey> managerKeys = List.of();
+        long sealedByGossipKey;
+        boolean refuses;
+
+        TestNode(String name, KeysConfig config) throws IOException {
+            this.name = name;
+            this.errors = new ErrorLog(name);
+            this.keys = new ClusterKeys(
+                    name, config, this, () -> nowNanos, () -> wallMillis, new SecureRandom(), errors, thread);
+            keys.start();
+        }
+
+        @Override
+        public List<Row> nodes() {
+            memberQueries++;
+            return nodes.values().stream()
+                    .filter(each -> !failed.contains(each.name) && !left.contains(each.name))
+                    .map(each -> new Row("nodes", each.name, Bytes.EMPTY, each.name, 1, 1))
+                    .toList();
+        }
+
+        @Override
+        public boolean isEncrypting() {
+            return isEncrypting;
+        }
+
+        @Override
+        public PeerAuthenticator authenticator() {
+            return authenticator;
+        }
+
+        @Override
+        public boolean knowsAllNodes() {
+            return knowsAllNodes;
+        }
+
+        @Override
+        public boolean hasDeparted(String other) {
+            return left.contains(other);
+        }
+
+        @Override
+        public @Nullable IpAddress vtepOf(String other) {
+            return unknown.contains(other) ? null : vtep(addressOwners.getOrDefault(other, other));
+        }
+
+        @Override
+        public void send(String to, Bytes message) {
+            messages.add(() -> {
+                if (!failed.contains(to) && !left.contains(to)) {
+                    node(to).keys.onMessage(message);
+                }
+            });
+        }
+
+        @Override
+        public void installGossipKeys(List<byte[]> newestFirst) {
+            gossipKeys = newestFirst.stream()
+                    .map(key -> HexFormat.of().formatHex(key))
+                    .toList();
+            sealedByGossipKey = 0;
+        }
+
+        @Override
+        public List<SecretKey> managerKeys() {
+            return managerKeys;
+        }
+
+        @Override
+        public long encryptedWithGossipKey() {
+            return sealedByGossipKey;
+        }
+
+        @Override
+        public void associate(SecurityAssociations associations) throws IOException {
+            if (refuses) {
+                refusals++;
+                throw new IOException("no engine");
+            }
+            given = associations;
+        }
+
+        /** Reports a change of the nodes or their addresses, as gossip does. */
+        void reportNodeChanges() {
+            String current = List.of(nodes.keySet(), failed, left, unknown, addressOwners)
+                    .toString();
+            if (!current.equals(reported)) {
+                reported = current;
+                keys.onNodesChanged();
+            }
+        }
+
+        List<IpAddress> sendsTo() {
+            return given.outbound().stream()
+                    .map(SecurityAssociations.Outbound::vtep)
+                    .toList();
+        }
+
+        Set<Spi> receivesBy() {
+            var spis = new HashSet<Spi>();
+            given.inbound().forEach(each -> spis.add(each.sa().spi()));
+            return spis;
+        }
+    }
+
+    private final Set<String> failed = new HashSet<>();
+    private final Set<String> left = new HashSet<>();
+
+    /** Maps the name of a node to that of another node whose address it announces. */
+    private final Map<String, String> addressOwners = new HashMap<>();
+
+    private static IpAddress vtep(String name) {
+        return IpAddress.parse("192.0.2." + (int) name.charAt(0));
+    }
+
+    private TestNode node(String name) {
+        return Objects.requireNonNull(nodes.get(name));
+    }
+
+    private void start(String... names) throws IOException {
+        for (String name : names) {
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
+        }
+        pass(A_MINUTE);
+        for (String name : names) {
+            assertThat(node(name).sendsTo()).as(name).hasSize(names.length - 1);
+        }
+    }
+
+    private void pass(Duration duration) {
+        for (long passed = 0; passed < duration.toNanos(); passed += TICK.toNanos()) {
+            nowNanos += TICK.toNanos();
+            wallMillis += TICK.toMillis();
+            for (TestNode each : nodes.values()) {
+                if (!failed.contains(each.name) && !left.contains(each.name)) {
+                    each.reportNodeChanges();
+                    each.thread.tick.run();
+                }
+            }
+            while (!messages.isEmpty()) {
+                messages.remove().run();
+            }
+        }
+    }
+
+    @AfterEach
+    void close() {
+        for (TestNode each : nodes.values()) {
+            each.keys.stop();
+            each.keys.wipe();
+        }
+    }
+
+    @Test
+    void aSteadyNodeTicksRarelyUntilARotationIsRequested() throws IOException {
+        start("a", "b");
+        TestNode a = node("a");
+        a.isEncrypting = false;
+        a.memberQueries = 0;
+        pass(Duration.ofSeconds(10));
+        assertThat(a.memberQueries).isBetween(5, 7);
+        assertThat(a.thread.interval).isEqualTo(Duration.ofSeconds(2));
+
+        a.keys.rotate();
+        assertThat(a.thread.interval).isEqualTo(TICK);
+    }
+
+    @Test
+    void aSteadyNodeThatEncryptsDetectsAClockJumpWithinOneTick() throws IOException {
+        start("a", "b");
+        TestNode a = node("a");
+        assertThat(a.thread.interval).isEqualTo(TICK);
+        for (int phase = 0; phase < 2; phase++) {
+            SecurityAssociations before = a.given;
+            wallMillis += A_MINUTE.toMillis();
+            pass(TICK);
+            assertThat(a.given).isNotEqualTo(before);
+            pass(A_MINUTE);
+        }
+    }
+
+    @Test
+    void nodesThatKnowEachOthersAddressesAgreeOnAssociations() throws IOException {
+        start("a", "b", "c");
+        TestNode a = node("a");
+        assertThat(a.sendsTo()).containsExactlyInAnyOrder(vtep("b"), vtep("c"));
+        assertThat(a.given.inbound()).extracting(Inbound::vtep).containsExactlyInAnyOrder(vtep("b"), vtep("c"));
+        assertThat(a.keys.status().epoch()).isOne();
+        assertThat(a.keys.status().peers()).isEqualTo(2);
+        assertThat(a.errors.snapshot()).isEmpty();
+    }
+
+    @Test
+    void aNewClusterHasKeysAsSoonAsItsNodesKnowOfEachOther() throws IOException {
+        for (String name : List.of("a", "b", "c")) {
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
+        }
+        pass(Duration.ofSeconds(5));
+        assertThat(node("a").keys.missing()).contains("the first keys of encrypted networks");
+        nodes.values().forEach(each -> each.knowsAllNodes = true);
+        pass(Duration.ofSeconds(2));
+        for (TestNode each : nodes.values()) {
+            assertThat(each.sendsTo()).as(each.name).hasSize(2);
+            assertThat(each.keys.missing()).as(each.name).isEmpty();
+        }
+    }
+
+    @Test
+    void theFirstKeysNeedOnlyTheNewsOfEachOtherAndNoTimer() throws IOException {
+        for (String name : List.of("a", "b")) {
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
+            node(name).knowsAllNodes = true;
+        }
+        nodes.values().forEach(each -> each.keys.onNodesChanged());
+        while (!messages.isEmpty()) {
+            messages.remove().run();
+        }
+        assertThat(node("a").keys.protection()).isEqualTo(Map.of("b", KeyProtection.PAIRWISE));
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+    }
+
+    private static PeerAuthenticator requiringSignatures(boolean areValid) {
+        return new PeerAuthenticator() {
+            @Override
+            public PeerIdentity identity(String peer) {
+                return new PeerIdentity(peer, true);
+            }
+
+            @Override
+            public long revision() {
+                return 0;
+            }
+
+            @Override
+            public byte[] sign(byte[] transcript) {
+                return transcript;
+            }
+
+            @Override
+            public boolean verify(String signer, byte[] transcript, byte[] proof) {
+                return areValid;
+            }
+        };
+    }
+
+    @Test
+    void aNodeTakesOverAnAddressAtOnce() throws IOException {
+        start("a", "b", "c");
+        addressOwners.put("b", "c");
+        pass(TICK);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("c"));
+        assertThat(node("a").receivesBy()).hasSize(2);
+    }
+
+    @Test
+    void reportsPeersThatCannotBeAuthenticated() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        authenticator = requiringSignatures(false);
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        nodes.values().forEach(each -> each.knowsAllNodes = true);
+        pass(Duration.ofSeconds(3));
+        assertThat(node("b").keys.missing()).as("a short refusal").contains("key agreement with a");
+        pass(A_MINUTE);
+        assertThat(node("b").sendsTo()).isEmpty();
+        assertThat(node("b").keys.missing()).contains("key agreement with a (not authenticated)");
+    }
+
+    @Test
+    void reportsPeersWithoutKeys() throws IOException {
+        start("a", "b");
+        nodes.put("c", new TestNode("c", KeysConfig.DEFAULT));
+        failed.add("c");
+        pass(TICK);
+        assertThat(node("a").keys.missing()).as("who failed is not waited for").isEmpty();
+        failed.clear();
+        node("a").thread.tick.run();
+        assertThat(node("a").keys.missing()).contains("key agreement with c");
+        pass(Duration.ofSeconds(3));
+        assertThat(node("a").keys.missing()).isEmpty();
+    }
+
+    @Test
+    void gossipKeysRotateWithTheRing() throws IOException {
+        start("a", "b", "c");
+        String first = node("a").gossipKeys.getFirst();
+        for (TestNode each : nodes.values()) {
+            assertThat(each.gossipKeys).as(each.name).containsExactly(first);
+        }
+        node("b").keys.rotate();
+        pass(Duration.ofSeconds(2));
+        String second = node("a").gossipKeys.getFirst();
+        for (TestNode each : nodes.values()) {
+            assertThat(each.gossipKeys).as(each.name).containsExactly(second, first);
+        }
+        pass(A_MINUTE);
+        for (TestNode each : nodes.values()) {
+            assertThat(each.gossipKeys).as(each.name).containsExactly(second).doesNotContain(first);
+        }
+    }
+
+    @Test
+    void inASwarmAGossipKeyEndsWithTheManagersKeyThatItWasMixedWith() throws IOException {
+        start("a", "b");
+        List<String> ofTheRingAlone = node("a").gossipKeys;
+        SecretKey previous = new SecretKeySpec(HexFormat.of().parseHex("01".repeat(32)), "AES");
+        SecretKey current = new SecretKeySpec(HexFormat.of().parseHex("02".repeat(32)), "AES");
+
+        node("a").managerKeys = List.of(current, previous);
+        node("b").managerKeys = List.of(previous);
+        pass(TICK);
+        assertThat(node("a").gossipKeys)
+                .hasSize(2)
+                .endsWith(node("b").gossipKeys.getFirst())
+                .doesNotContainAnyElementsOf(ofTheRingAlone);
+
+        node("a").managerKeys = List.of(current);
+        pass(TICK);
+        assertThat(node("a").gossipKeys).hasSize(1).doesNotContainAnyElementsOf(node("b").gossipKeys);
+    }
+
+    @Test
+    void theGossipKeyRotatesEarlyAtItsClusterWideUsageLimit() throws IOException {
+        start("a", "b", "c", "d");
+        node("c").sealedByGossipKey = (1L << 30) - 1;
+        pass(Duration.ofSeconds(2));
+        assertThat(node("c").keys.status().epoch()).isOne();
+        node("c").sealedByGossipKey = 1L << 30;
+        pass(Duration.ofSeconds(3));
+        assertThat(node("c").keys.status().epoch()).isEqualTo(2);
+        pass(A_MINUTE);
+        assertThat(node("a").keys.status().epoch()).isEqualTo(2);
+    }
+
+    @Test
+    void gossipKeysAreRestoredFromTheFile(@TempDir Path directory) throws IOException {
+        KeysConfig kept = KeysConfig.DEFAULT.ringFile(directory.resolve("ring"));
+        nodes.put("a", new TestNode("a", kept));
+        pass(A_MINUTE);
+        List<String> before = node("a").gossipKeys;
+        assertThat(before).hasSize(1);
+        node("a").keys.stop();
+        node("a").keys.wipe();
+        nodes.put("a", new TestNode("a", kept));
+        assertThat(node("a").gossipKeys).isEqualTo(before);
+    }
+
+    @Test
+    void associationsAreInstalledOnceThePeerAddressIsKnown() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        node("a").unknown.add("b");
+        pass(A_MINUTE);
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+        assertThat(node("a").given).isEqualTo(SecurityAssociations.NONE);
+        node("a").unknown.clear();
+        pass(TICK);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("a").receivesBy()).hasSize(1);
+    }
+
+    @Test
+    void aClockJumpRestartsKeyAgreement() throws IOException {
+        start("a", "b");
+        Set<Spi> before = node("a").receivesBy();
+        wallMillis += 4_000;
+        pass(TICK);
+        assertThat(node("a").receivesBy()).as("after four seconds").isEqualTo(before);
+        wallMillis -= 6_000;
+        pass(Duration.ofSeconds(5));
+        assertThat(node("a").receivesBy()).hasSize(1).doesNotContainAnyElementsOf(before);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+    }
+
+    @Test
+    void failedPeersAreKeptAndDepartedOnesForgotten() throws IOException {
+        start("a", "b", "c");
+        failed.add("b");
+        pass(Duration.ofSeconds(5));
+        assertThat(node("a").sendsTo()).as("packets may reach it").contains(vtep("b"));
+        failed.clear();
+        left.add("b");
+        pass(TICK);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("c"));
+        assertThat(node("a").given.inbound()).extracting(Inbound::vtep).containsExactly(vtep("c"));
+    }
+
+    @Test
+    void rejectedAssociationsAreRetriedAndReportedOnce() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        node("a").refuses = true;
+        pass(A_MINUTE);
+        assertThat(node("a").refusals).isGreaterThan(10);
+        assertThat(node("a").errors.snapshot())
+                .containsOnlyKeys(
+                        "cannot install new security associations in the data path: java.io.IOException: no engine");
+        node("a").refuses = false;
+        pass(TICK);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+    }
+
+    @Test
+    void aFailedKeyRingWriteIsRetried(@TempDir Path directory) throws IOException {
+        Path place = directory.resolve("not-there-yet");
+        Path file = place.resolve("ring");
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT.ringFile(file)));
+        pass(A_MINUTE);
+        assertThat(node("a").keys.status().epoch()).isOne();
+        assertThat(node("a").errors.snapshot()).hasSize(1);
+        Files.createDirectory(place);
+        pass(TICK);
+        assertThat(file).exists();
+        Map<String, Long> errors = new HashMap<>(node("a").errors.snapshot());
+        pass(A_MINUTE);
+        assertThat(node("a").errors.snapshot()).as("no more of it").isEqualTo(errors);
+    }
+
+    /** Other applications in the cluster may send arbitrary gossip user messages. */
+    @Test
+    void unrelatedMessagesAreIgnored() throws IOException {
+        start("a", "b");
+        SecurityAssociations before = node("a").given;
+        var strangers = new ArrayList<Bytes>();
+        strangers.add(Bytes.EMPTY);
+        strangers.add(Bytes.wrap(new byte[] {0x64, 0x6b, 1, 1}));
+        strangers.add(new KeyMessage("b", "a", Bytes.wrap(new byte[200])).encode());
+        strangers.add(new KeyMessage("nobody", "a", Bytes.EMPTY).encode());
+        strangers.add(new KeyMessage("a", "b", Bytes.EMPTY).encode());
+        strangers.forEach(node("a").keys::onMessage);
+        pass(TICK);
+        assertThat(node("a").given).isEqualTo(before);
+        assertThat(node("a").errors.snapshot()).isEmpty();
+    }
+
+    @Tag("slow")
+    @Test
+    void aLargeClusterRotatesWithoutLosingAssociationsAndThenRarelyVisitsItsMembers() throws IOException {
+        start(IntStream.range('0', '0' + 64).mapToObj(Character::toString).toArray(String[]::new));
+        TestNode a = node("a");
+        Set<Spi> before = a.receivesBy();
+
+        a.keys.rotate();
+        for (int i = 0; i < A_MINUTE.dividedBy(TICK); i++) {
+            pass(TICK);
+            assertThat(a.sendsTo()).hasSize(63);
+        }
+        assertThat(a.receivesBy()).hasSize(63).doesNotContainAnyElementsOf(before);
+
+        a.memberQueries = 0;
+        pass(A_MINUTE);
+        assertThat(a.memberQueries).isBetween(14, 24);
+    }
+
+    @Test
+    void aSuspendedNodeStopsSendingAtItsNextPollUntilItsPeersConfirm() throws IOException {
+        start("a", "b");
+        nowNanos += A_MINUTE.toNanos();
+        wallMillis += A_MINUTE.toMillis();
+
+        node("a").thread.tick.run();
+        assertThat(node("a").sendsTo()).isEmpty();
+
+        pass(Duration.ofSeconds(1));
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+    }
+
+    @Test
+    void aRemovedNodeGetsNoReplyEvenBeforeTheNextTick() throws IOException {
+        start("a", "b");
+        wallMillis += A_MINUTE.toMillis(); // The jump makes b send a status that calls for a reply.
+        node("b").thread.tick.run();
+        Runnable delivery = messages.remove();
+        messages.clear();
+
+        left.add("b");
+        delivery.run();
+        assertThat(messages).isEmpty();
+
+        left.clear();
+        delivery.run();
+        assertThat(messages).isNotEmpty();
+    }
+}

@@ -1,0 +1,69 @@
+package io.dunlin.node.state.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.table.TableCodec;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
+import io.dunlin.node.state.records.PolicyRecord.Revision;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PolicyRecordTest {
+    private static final byte[] GOLDEN = HexFormat.ofDelimiter(" ")
+            .parseHex("01 00 00 00 00 01 02 02 6e 31 01 00 01 00 02 03 61 70 69 04 64 62 3a 31");
+    private static final PolicyRecord RECORD =
+            new PolicyRecord(new Revision(258, "n1"), true, 0, 1, List.of("api", "db:1"));
+
+    @Test
+    void theEncodingFollowsTheDiagram() {
+        assertThat(RECORD.encode().array()).isEqualTo(GOLDEN);
+        assertThat(PolicyRecord.decode(Bytes.wrap(GOLDEN))).contains(RECORD);
+    }
+
+    @Test
+    void everyTruncationIsMalformed() {
+        for (int length = 0; length < GOLDEN.length; length++) {
+            assertThat(PolicyRecord.decode(Bytes.wrap(Arrays.copyOf(GOLDEN, length))))
+                    .as("%d bytes", length)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void onlyALaterVersionMayAppendFields() {
+        byte[] longer = Arrays.copyOf(GOLDEN, GOLDEN.length + 3);
+        assertThat(PolicyRecord.decode(Bytes.wrap(longer))).isEmpty();
+        longer[0] = 2;
+        assertThat(PolicyRecord.decode(Bytes.wrap(longer))).contains(RECORD);
+    }
+
+    @Test
+    void theLongestPolicyFitsInItsRows() {
+        List<String> rules = IntStream.range(0, AccessPolicy.MAX_RULES)
+                .mapToObj(i -> ("label=k" + i + "=" + "v".repeat(255)).substring(0, AccessRule.MAX_LENGTH))
+                .toList();
+        List<PolicyRecord> parts = PolicyRecord.split(
+                new Revision(1, "n".repeat(63)), AccessPolicy.allowFrom(rules.toArray(String[]::new)));
+        assertThat(parts).allSatisfy(part -> {
+            assertThat(part.encode().length()).isLessThanOrEqualTo(TableCodec.MAX_VALUE);
+            assertThat(PolicyRecord.decode(part.encode())).contains(part);
+        });
+        assertThat(parts.stream().flatMap(part -> part.rules().stream())).isEqualTo(rules);
+    }
+
+    @Test
+    void aNodeAnnouncesItsSupportInOneFlag() {
+        NodeRecord without = NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 7);
+        byte[] expected = without.encode().array().clone();
+        expected[expected.length - 1] |= 32;
+        assertThat(without.withPolicies().encode().array()).isEqualTo(expected);
+        assertThat(NodeRecord.decode(Bytes.wrap(expected))).contains(without.withPolicies());
+        assertThat(without.enforcesPolicies()).isFalse();
+    }
+}

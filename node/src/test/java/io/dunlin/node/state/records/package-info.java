@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.state.records;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,155 @@
+package io.dunlin.node.state.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.state.records.PolicyRecord;
+import io.dunlin.node.state.records.PolicyRecord.Revision;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the replicas of several nodes on one table, which stands for gossip that has converged. */
+class GossipedPoliciesTest {
+    private static final Vni VNI = new Vni(4096);
+    private static final AccessPolicy API = AccessPolicy.allowFrom("api");
+    private static final AccessPolicy WEB = AccessPolicy.allowFrom("web").audit();
+
+    private final TreeSet<Row> table = new TreeSet<>(
+            Comparator.comparing(Row::key).thenComparingLong(Row::generation).thenComparing(Row::owner));
+    private final GossipedPolicies one = node("n1");
+    private final GossipedPolicies two = node("n2");
+    private int writes;
+
+    private GossipedPolicies node(String name) {
+        return new GossipedPolicies(name, VNI, (key, value) -> write(name, key, value));
+    }
+
+    private void write(String owner, String key, @Nullable Bytes value) {
+        var row = new Row(PolicyRecord.TABLE, key, value == null ? Bytes.EMPTY : value, owner, 1, 1);
+        table.remove(row);
+        if (value != null) {
+            table.add(row);
+        }
+        writes++;
+    }
+
+    private GossipedPolicies learn(GossipedPolicies node) {
+        var _ = node.learn(new TreeSet<>(table), "local"::equals);
+        return node;
+    }
+
+    private static AccessPolicy large(String prefix) {
+        return AccessPolicy.allowFrom(IntStream.range(0, AccessPolicy.MAX_RULES)
+                .mapToObj(i -> "endpoint=" + prefix + "-with-a-rather-long-name-" + i)
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void aChangeWinsEvenIfTheWritersClockIsBehind() {
+        one.set("db", API, 5000);
+        learn(two).set("db", WEB, 10);
+        assertThat(learn(one).get("db")).isEqualTo(WEB);
+        assertThat(learn(two).get("db")).isEqualTo(WEB);
+    }
+
+    @Test
+    void concurrentChangesConverge() {
+        one.set("db", API, 5000);
+        two.set("db", WEB, 5000);
+        assertThat(learn(one).get("db")).isEqualTo(learn(two).get("db")).isEqualTo(WEB);
+    }
+
+    @Test
+    void aPolicyOutlivesItsWriterAndReachesLaterNodes() {
+        one.set("db", API, 1);
+        learn(two);
+        one.withdraw();
+        assertThat(table).extracting(Row::owner).containsExactly("n2");
+        assertThat(learn(two).get("db")).isEqualTo(API);
+        assertThat(learn(node("n1")).get("db")).isEqualTo(API);
+    }
+
+    @Test
+    void aRemovalReachesANodeThatWasPartitioned() {
+        one.set("db", API, 1);
+        learn(two);
+        one.set("db", AccessPolicy.OPEN, 2);
+        GossipedPolicies three = learn(node("n3"));
+        one.withdraw();
+        assertThat(learn(three).get("db")).isEqualTo(AccessPolicy.OPEN);
+        assertThat(learn(two).get("db")).isEqualTo(AccessPolicy.OPEN);
+    }
+
+    @Test
+    void aPolicyOfSeveralRowsChangesAsAWhole() {
+        one.set("db", large("old"), 1);
+        assertThat(learn(two).get("db")).isEqualTo(large("old"));
+        List<PolicyRecord> parts = PolicyRecord.split(new Revision(2, "n1"), large("new"));
+        assertThat(parts).hasSizeGreaterThan(2);
+        for (PolicyRecord part : parts) {
+            assertThat(learn(two).get("db")).isEqualTo(large("old"));
+            write("n1", PolicyRecord.key(VNI, "db", part.part()), part.encode());
+        }
+        assertThat(learn(two).get("db")).isEqualTo(large("new"));
+
+        two.set("db", API, 3);
+        learn(one);
+        assertThat(table).extracting(Row::key).containsExactly("4096/db/0", "4096/db/0");
+    }
+
+    @Test
+    void unknownRulesAllowNothingAndArePassedOnUnchanged() {
+        Bytes future = new PolicyRecord(new Revision(1, "n9"), false, 0, 1, List.of("country=is")).encode();
+        write("n9", "4096/db/0", future);
+        assertThat(learn(one).get("db")).hasToString("allow from 255.255.255.255/32");
+        assertThat(one.faults()).singleElement().asString().contains("service db", "upgrade this node");
+        assertThat(table).extracting(Row::value).containsExactly(future, future);
+    }
+
+    @Test
+    void malformedRowsAndOtherNetworksChangeNothing() {
+        one.set("db", API, 1);
+        Bytes removal = new PolicyRecord(new Revision(2, "n9"), false, 0, 1, List.of()).encode();
+        write("n9", "40960/db/0", removal);
+        write("n9", "4096/DB/0", removal);
+        write("n9", "4096/db/0", Bytes.wrap(new byte[] {1, 2}));
+        assertThat(learn(one).get("db")).isEqualTo(API);
+        assertThat(one.faults()).containsExactly("node n9 announces a malformed policy, which is ignored");
+        table.removeIf(row -> row.owner().equals("n9"));
+        assertThat(learn(one).faults()).isEmpty();
+    }
+
+    @Test
+    void onlyTheLatestRemovalsAreKeptAndTheNodesFallSilent() {
+        for (int i = 0; i < GossipedPolicies.MAX_REMOVALS; i++) {
+            one.set("a" + i, AccessPolicy.OPEN, i);
+            two.set("b" + i, AccessPolicy.OPEN, 1000 + i);
+        }
+        learn(two);
+        int before = writes;
+        learn(two);
+        assertThat(writes).isEqualTo(before);
+        assertThat(learn(one).services()).hasSize(GossipedPolicies.MAX_REMOVALS).isEqualTo(two.services());
+    }
+
+    @Test
+    void memoryIsBoundedExceptForThePoliciesOfLocalBackends() {
+        AccessPolicy large = large("x");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> IntStream.range(0, 1000).forEach(i -> one.set("s" + i, large, 1)))
+                .withMessageContaining("remove the rules of unused services");
+        two.set("local", large, 1);
+        two.set("remote", large, 1);
+        assertThat(learn(one).get("local")).isEqualTo(large);
+        assertThat(one.get("remote")).isEqualTo(AccessPolicy.OPEN);
+        assertThat(one.faults()).singleElement().asString().contains("service remote");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.state.services;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.transit;
-
-import org.jspecify.annotations.NullMarked;

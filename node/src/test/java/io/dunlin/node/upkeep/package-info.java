@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.upkeep;
-
-import org.jspecify.annotations.NullMarked;

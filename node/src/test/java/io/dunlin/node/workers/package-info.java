@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.workers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Gives this module's tests access to a node's stored address state. */
-@NullMarked
-package io.dunlin.node.addresses;
-
-import org.jspecify.annotations.NullMarked;
