@@ -62,11 +62,13 @@ public class CallerBenchmark {
                 .subnet("10.0.0.0/16")
                 .subnet("fd00:a::/64"));
         var addresses = new ArrayList<IpAddress>();
-        node.context().change(() -> {
-            for (int host = 1; host <= NODES; host++) {
-                announce(host, addresses);
+        synchronized (node.parts().lock) {
+            try (var _ = node.parts().lock.change()) {
+                for (int host = 1; host <= NODES; host++) {
+                    announce(host, addresses);
+                }
             }
-        });
+        }
         Collections.shuffle(addresses, new Random(1));
         clients = addresses.stream()
                 .map(address -> new InetSocketAddress(address.toInetAddress(), 49_152))
@@ -87,7 +89,9 @@ public class CallerBenchmark {
     }
 
     private void put(String table, String key, Bytes value, String owner) {
-        node.context().peers().put(new Row(table, key, value, owner, 1, 1));
+        synchronized (node.parts().lock) {
+            node.parts().peers.put(new Row(table, key, value, owner, 1, 1));
+        }
     }
 
     @TearDown

@@ -53,11 +53,13 @@ public class ScrapeBenchmark {
         OverlayNetwork network =
                 node.network(NetworkSpec.named("backend").vni(BACKEND.value()).subnet("10.0.0.0/16"));
         network.service(ServiceSpec.named("web").vip("10.0.255.1"));
-        node.context().change(() -> {
-            for (int host = 1; host <= NODES; host++) {
-                announce(host);
+        synchronized (node.parts().lock) {
+            try (var _ = node.parts().lock.change()) {
+                for (int host = 1; host <= NODES; host++) {
+                    announce(host);
+                }
             }
-        });
+        }
         int known = network.peers().count();
         if (known != NODES * ENDPOINTS) {
             throw new IllegalStateException("expected " + NODES * ENDPOINTS + " remote endpoints, found " + known);
@@ -77,7 +79,9 @@ public class ScrapeBenchmark {
     }
 
     private void put(String table, String key, Bytes value, String owner) {
-        node.context().peers().put(new Row(table, key, value, owner, 1, 1));
+        synchronized (node.parts().lock) {
+            node.parts().peers.put(new Row(table, key, value, owner, 1, 1));
+        }
     }
 
     @TearDown

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.syntax.AccessRuleSyntax;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public final class AccessRule {
     private final int lastPort;
     private final String text;
 
-    AccessRule(Kind kind, String name, @Nullable Cidr subnet, int protocol, int firstPort, int lastPort) {
+    private AccessRule(Kind kind, String name, @Nullable Cidr subnet, int protocol, int firstPort, int lastPort) {
         this.kind = kind;
         this.name = name;
         this.subnet = subnet;
@@ -65,7 +66,7 @@ public final class AccessRule {
      * @throws IllegalArgumentException if the rule is invalid; the message names the expected form
      */
     public static AccessRule parse(String text) {
-        return AccessRuleSyntax.parse(text);
+        return AccessRuleSyntax.parse(text, AccessRule::new);
     }
 
     /** Returns the kind of the source. */

@@ -105,10 +105,6 @@ public record EndpointSpec(
         return new EndpointSpec(name, all, device, place, routes, service, weight);
     }
 
-    EndpointSpec addresses(List<IpAddress> allocated) {
-        return new EndpointSpec(name, allocated, device, place, routes, service, weight);
-    }
-
     /** Sets the name of the interface in the workload's namespace. */
     public EndpointSpec device(String device) {
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);

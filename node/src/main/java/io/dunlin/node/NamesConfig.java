@@ -50,9 +50,4 @@ public record NamesConfig(
     public NamesConfig withoutNamespaceFiles() {
         return new NamesConfig(upstream, ttlSeconds, null);
     }
-
-    /** Returns the DNS zone settings for a network. */
-    ZoneSpec zone(NetworkSpec network) {
-        return new ZoneSpec(network.name(), network.subnets(), network.isInternal(), ttlSeconds);
-    }
 }

@@ -1,19 +1,18 @@
 package io.dunlin.node;
 
-import io.dunlin.node.state.peers.Claim;
-import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.state.NodeMembership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** A view of a network's endpoints on other nodes. Obtained from {@link OverlayNetwork#peers}. Thread-safe. */
 public final class NetworkPeers {
-    private final NodeContext node;
-    private final OverlayNetwork network;
+    private final NodeMembership membership;
+    private final NetworkState network;
 
-    NetworkPeers(NodeContext node, OverlayNetwork network) {
-        this.node = node;
+    NetworkPeers(NodeMembership membership, NetworkState network) {
+        this.membership = membership;
         this.network = network;
     }
 
@@ -22,22 +21,12 @@ public final class NetworkPeers {
      * {@link OverlayNetwork#remotes}.
      */
     public List<PeerEndpoint> all() {
-        return all(_ -> true);
-    }
-
-    private List<PeerEndpoint> all(Predicate<String> nameFilter) {
-        synchronized (node.lock()) {
-            return node.peers().endpoints(network.vni(), claim -> nameFilter.test(RowKey.name(claim.key()))).stream()
-                    .map(NetworkPeers::endpoint)
-                    .toList();
-        }
+        return network.peerEndpoints(_ -> true);
     }
 
     /** Returns the number of endpoints. This is cheaper than {@link #all}. */
     public int count() {
-        synchronized (node.lock()) {
-            return node.peers().count(network.vni());
-        }
+        return network.peerEndpointCount();
     }
 
     /**
@@ -45,7 +34,7 @@ public final class NetworkPeers {
      * sorts first is chosen.
      */
     public Optional<PeerEndpoint> find(String name) {
-        return all(name::equals).stream().findFirst();
+        return network.peerEndpoints(name::equals).stream().findFirst();
     }
 
     /**
@@ -56,12 +45,6 @@ public final class NetworkPeers {
      * @throws IllegalStateException if gossip is not configured, in which case no endpoint can ever appear
      */
     public Optional<PeerEndpoint> await(String name, Duration timeout) throws InterruptedException {
-        node.requireCluster();
-        return node.await(() -> find(name), timeout);
-    }
-
-    private static PeerEndpoint endpoint(Claim claim) {
-        return new PeerEndpoint(
-                RowKey.name(claim.key()), claim.owner(), claim.endpoint().addresses(), claim.isRetained());
+        return membership.await(() -> find(name), timeout);
     }
 }

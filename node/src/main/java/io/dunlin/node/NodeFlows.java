@@ -1,41 +1,24 @@
 package io.dunlin.node;
 
-import io.dunlin.node.managers.Managers;
-import io.dunlin.node.packet.flows.Disclosure;
-import io.dunlin.node.packet.flows.FlowQueries;
-import io.dunlin.node.packet.flows.MergedFlows;
-import io.dunlin.node.packet.flows.TableSnapshot;
+import io.dunlin.node.diagnosis.FlowReports;
+import io.dunlin.node.packet.workers.DataPaths;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A view of who has called whom, and of what became of the calls. Obtained from {@link OverlayNode#flows}. Thread-safe. */
 public final class NodeFlows {
-    private final NodeContext node;
-    private final NodeNetworks networks;
-    private final NodePeers peers;
-    private final Instant started;
-    private final FlowQueries queries;
+    private final FlowReports reports;
+    private final DataPaths dataPaths;
 
-    NodeFlows(NodeContext node, NodeNetworks networks, NodeCluster cluster, @Nullable Managers managers) {
-        this.node = node;
-        this.networks = networks;
-        this.peers = new NodePeers(node, cluster);
-        this.started = now();
-        Disclosure disclosure = managers == null
-                ? Disclosure.amongMembers(node::member)
-                : Disclosure.inSwarm(managers.authenticator(), managers::isManager);
-        this.queries = FlowQueries.serve(cluster.queries(), this::snapshot, disclosure, this::now, node.nanoClock());
+    NodeFlows(FlowReports reports, DataPaths dataPaths) {
+        this.reports = reports;
+        this.dataPaths = dataPaths;
     }
 
     /** Returns the flows that this node has recorded: those from and to its own endpoints and published ports. */
     public FlowReport local() {
-        return MergedFlows.of(List.of(snapshot()), Map.of());
+        return reports.local();
     }
 
     /**
@@ -45,7 +28,7 @@ public final class NodeFlows {
      * @param timeout the time after which the nodes that have not answered are reported as missing
      */
     public FlowReport cluster(Duration timeout) throws InterruptedException {
-        return queries.collect(peers.all(), timeout);
+        return reports.cluster(timeout);
     }
 
     /**
@@ -59,20 +42,6 @@ public final class NodeFlows {
             throw new IllegalArgumentException(
                     "invalid number of packets to trace " + packets + ": expected 0 or more");
         }
-        return node.dataPaths().trace(packets, filter, lines);
-    }
-
-    private TableSnapshot snapshot() {
-        Map<Integer, String> names = networks.snapshot().stream()
-                .collect(Collectors.toMap(
-                        network -> network.vni().value(),
-                        network -> network.spec().name()));
-        return node.dataPaths()
-                .recentFlows()
-                .snapshot(node.name(), names, started, node.nanoClock().getAsLong(), now());
-    }
-
-    private Instant now() {
-        return Instant.ofEpochMilli(node.wallClock().getAsLong());
+        return dataPaths.trace(packets, filter, lines);
     }
 }

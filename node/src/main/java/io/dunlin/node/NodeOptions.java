@@ -1,7 +1,6 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -197,17 +196,6 @@ public final class NodeOptions {
                     + " as the data-path address: expected the unicast address of one host");
         }
         return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile);
-    }
-
-    /** Returns the gateway rules with the node's data-path, gossip and TLS ports blocked. */
-    GatewayRules gatewayOf(NodeConfig config) {
-        GatewayRules rules = gateway.closePort(config.port());
-        GossipConfig gossip = config.gossip();
-        int tlsPort = links.tlsListen().map(HostPort::port).orElse(0);
-        if (tlsPort != 0) {
-            rules = rules.closeHostPort(tlsPort); // On other hosts, the port usually belongs to a web server.
-        }
-        return gossip == null ? rules : rules.closePort(gossip.listen().port());
     }
 
     /**

@@ -1,33 +1,25 @@
 package io.dunlin.node;
 
-import io.dunlin.gossip.Member;
 import io.dunlin.node.managers.PeerListener;
-import io.dunlin.node.state.peers.AnnouncedPeer;
+import io.dunlin.node.nat.PeerStatuses;
+import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.ClusterMember;
-import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
 
 /** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
-    private final NodeContext node;
-    private final NodeCluster cluster;
-    private final NodeTraversal traversal;
+    private final NodeMembership membership;
+    private final PeerStatuses peers;
 
-    NodePeers(NodeContext node, NodeCluster cluster) {
-        this.node = node;
-        this.cluster = cluster;
-        this.traversal = cluster.traversal();
+    NodePeers(NodeMembership membership, PeerStatuses peers) {
+        this.membership = membership;
+        this.peers = peers;
     }
 
     /**
@@ -37,7 +29,7 @@ public final class NodePeers {
      */
     @SuppressWarnings("exports")
     public Runnable watch(PeerListener listener) {
-        return cluster.watchPeers(listener);
+        return membership.watch(listener);
     }
 
     /**
@@ -45,22 +37,12 @@ public final class NodePeers {
      * configured.
      */
     public List<PeerStatus> all() {
-        Map<String, Member.State> states = states();
-        Map<String, PeerPath> paths = node.prober().paths();
-        synchronized (node.lock()) {
-            return node.peers().nodes().stream()
-                    .map(peer -> new PeerStatus(
-                            peer.name(),
-                            peer.hasFailed() ? PeerStatus.State.FAILED : state(states.get(peer.name())),
-                            path(paths.get(peer.name()), peer),
-                            peer.endpoints()))
-                    .toList();
-        }
+        return peers.all();
     }
 
     /** Returns the node with the given name, if it is known. */
     public Optional<PeerStatus> find(String name) {
-        return all().stream().filter(peer -> peer.name().equals(name)).findAny();
+        return peers.find(name);
     }
 
     /**
@@ -68,10 +50,7 @@ public final class NodePeers {
      * node listens on the cluster's port, or is unknown.
      */
     public OptionalInt freePort(String name) {
-        synchronized (node.lock()) {
-            InetSocketAddress free = node.peers().vteps().freePortOf(name);
-            return free == null ? OptionalInt.empty() : OptionalInt.of(free.getPort());
-        }
+        return peers.freePort(name);
     }
 
     /**
@@ -79,24 +58,7 @@ public final class NodePeers {
      * the name of a node that has it. An outbound-only node announces none.
      */
     public Map<IpAddress, String> hostAddresses() {
-        ClusterMember member = node.member();
-        var names = new HashMap<IpAddress, String>();
-        for (PeerStatus peer : all()) {
-            names.put(peer.path().vtep(), peer.name());
-            AnnouncedPeer announced;
-            synchronized (node.lock()) {
-                announced = node.peers().vteps().withPaths(peer.name());
-            }
-            if (announced != null) {
-                announced.listens().forEach(each -> names.put(IpAddress.of(each.getAddress()), peer.name()));
-            }
-            if (member != null) {
-                member.member(peer.name())
-                        .ifPresent(each -> names.put(IpAddress.of(each.address().getAddress()), peer.name()));
-            }
-        }
-        names.keySet().removeIf(address -> StandInAddress.is(address.high()));
-        return Map.copyOf(names);
+        return peers.hostAddresses();
     }
 
     /**
@@ -105,7 +67,7 @@ public final class NodePeers {
      */
     @SuppressWarnings("exports")
     public Optional<HostTable> hostTable() {
-        return Optional.ofNullable(node.member()).map(HostTable::new);
+        return membership.member().map(HostTable::new);
     }
 
     /**
@@ -113,10 +75,7 @@ public final class NodePeers {
      * {@link PeerPath#vtep} is then a stand-in address. Returns false if the node is unknown.
      */
     public boolean isOutboundOnly(String name) {
-        synchronized (node.lock()) {
-            AnnouncedPeer peer = node.peers().vteps().withPaths(name);
-            return peer != null && peer.paths().isOutboundOnly();
-        }
+        return peers.isOutboundOnly(name);
     }
 
     /**
@@ -126,12 +85,7 @@ public final class NodePeers {
      * @throws IllegalStateException if gossip is not configured, so that no node could ever appear
      */
     public Optional<PeerStatus> await(String name, Duration timeout) throws InterruptedException {
-        node.requireCluster();
-        return node.await(
-                () -> isAlive(name)
-                        ? find(name).filter(peer -> peer.state() == PeerStatus.State.ALIVE)
-                        : Optional.empty(),
-                timeout);
+        return peers.await(name, timeout);
     }
 
     /**
@@ -143,56 +97,7 @@ public final class NodePeers {
      * @return for each peer that was asked, whether it knows the same nodes, endpoints and services as this node
      */
     public Map<String, Boolean> synchronize() throws InterruptedException {
-        ClusterMember member = node.member();
+        ClusterMember member = membership.member().orElse(null);
         return member == null ? Map.of() : member.synchronize();
-    }
-
-    /**
-     * Returns whether the named node is alive. This is a much cheaper check than {@link #find}, which matters because
-     * waiting threads run it under the lock after every change.
-     */
-    private boolean isAlive(String name) {
-        ClusterMember member = node.member();
-        return member != null && member.isAlive(name) && node.peers().vtepOf(name) != null;
-    }
-
-    /** Returns the path to a peer, with its underlay address, if it has one, in place of a stand-in address. */
-    private PeerPath path(@Nullable PeerPath probed, GossipedPeers.KnownNode peer) {
-        InetSocketAddress listener = node.peers().vteps().listenerOf(peer.name(), peer.vtep());
-        AnnouncedPeer announced = node.peers().vteps().withPaths(peer.name());
-        InetSocketAddress listens =
-                announced == null || announced.isDirect() || announced.listens().isEmpty()
-                        ? listener
-                        : announced.listens().getFirst();
-        PeerPath.State direct =
-                probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN;
-        return new PeerPath(
-                listens == null ? peer.vtep() : IpAddress.of(listens.getAddress()),
-                traversal.state(peer.name(), direct),
-                later(probed == null ? null : probed.lastContact(), traversal.lastContact(peer.name())));
-    }
-
-    private static @Nullable Instant later(@Nullable Instant one, @Nullable Instant other) {
-        return one == null || other != null && other.isAfter(one) ? other : one;
-    }
-
-    private Map<String, Member.State> states() {
-        ClusterMember member = node.member();
-        return member == null ? Map.of() : member.states();
-    }
-
-    /**
-     * Converts a gossip member state to a peer state.
-     *
-     * @param state the member's state, or null if gossip has already removed the member and is about to remove its
-     *     announcements
-     */
-    private static PeerStatus.State state(Member.@Nullable State state) {
-        return switch (state) {
-            case ALIVE -> PeerStatus.State.ALIVE;
-            case SUSPECT -> PeerStatus.State.SUSPECT;
-            case DEAD, LEFT -> PeerStatus.State.FAILED;
-            case null -> PeerStatus.State.FAILED;
-        };
     }
 }

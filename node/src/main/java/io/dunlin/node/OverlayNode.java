@@ -2,34 +2,22 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.diagnosis.explain.Explainer;
-import io.dunlin.node.edge.mesh.MeshWarmUp;
 import io.dunlin.node.managers.Managers;
-import io.dunlin.node.packet.NodeEncryption;
-import io.dunlin.node.packet.workers.WarmUp;
+import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
-import io.dunlin.node.state.peers.RowConsumer;
-import io.dunlin.node.state.queries.PeerQueries;
-import io.dunlin.node.state.records.GroupRecord;
-import io.dunlin.node.state.records.PolicyRecord;
-import io.dunlin.node.state.records.ServiceRecord;
-import io.dunlin.node.state.services.HealthChecks;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,30 +35,10 @@ import org.jspecify.annotations.Nullable;
  * can even share an address; see {@link PortPolicy}. {@link #close} stops everything that the node started, in reverse order.
  */
 public final class OverlayNode implements AutoCloseable {
-    private static final int MAX_PACKET_SIZE = 65_535;
-
-    /**
-     * The number of received packets at which the JIT warm-up stops, because real traffic triggers compilation anyway.
-     * The threshold is high enough to ignore background traffic such as neighbor discovery.
-     */
-    private static final int BUSY_PACKETS = 1000;
-
-    /** The source of randomness for keys and other values that must be unpredictable. */
-    private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
-
     private final NodeOptions options;
-    private final NodeContext context;
-    private final ShutdownSequence shutdown = new ShutdownSequence();
-    private final HealthChecks health;
-    private final NodeHealth report = new NodeHealth();
-
-    /** The networks that the node is attached to. Guarded by the node's lock. */
-    private final NodeNetworks networks;
-
-    private final NodeCluster cluster;
+    private final NodeAssembly node;
     private final NodeFlows flows;
-
-    private volatile boolean closed; // written under the lock
+    private final NodeHealth report = new NodeHealth();
 
     /**
      * Starts a node.
@@ -89,7 +57,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IOException if the address does not belong to this host, the port is in use, or another system call fails
      */
     public static OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
-        return start(config, options, null, Platform.choose(config), System::nanoTime);
+        return new OverlayNode(config, options, null, Platform.choose(config), System::nanoTime);
     }
 
     /**
@@ -102,7 +70,7 @@ public final class OverlayNode implements AutoCloseable {
     @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers) throws IOException {
-        return start(config, options, managers, Platform.choose(config), System::nanoTime);
+        return new OverlayNode(config, options, managers, Platform.choose(config), System::nanoTime);
     }
 
     /**
@@ -114,102 +82,26 @@ public final class OverlayNode implements AutoCloseable {
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers, Platform platform)
             throws IOException {
-        return start(config, options, managers, platform, System::nanoTime);
+        return new OverlayNode(config, options, managers, platform, System::nanoTime);
     }
 
     /** Starts a node with the given platform and clock, for tests. */
     static OverlayNode start(NodeConfig config, Platform platform, LongSupplier nanoClock) throws IOException {
-        return start(config, NodeOptions.DEFAULT, null, platform, nanoClock);
-    }
-
-    private static OverlayNode start(
-            NodeConfig config,
-            NodeOptions options,
-            @Nullable Managers managers,
-            Platform platform,
-            LongSupplier nanoClock)
-            throws IOException {
-        IpAddress dataPath = config.dataPath();
-        IpAddress reachedAt = options.reachedAt(config);
-        if (dataPath == null || reachedAt == null) {
-            throw new IllegalArgumentException("node \"" + config.name()
-                    + "\" has no data-path address: specify the address at which other nodes reach it");
-        }
-        int mtu = config.underlayMtu() != 0
-                ? config.underlayMtu()
-                : Math.min(platform.underlayMtu(dataPath), MAX_PACKET_SIZE); // a loopback interface reports 65,536
-        return new OverlayNode(config, dataPath, reachedAt, options, mtu, managers, platform, nanoClock);
+        return new OverlayNode(config, NodeOptions.DEFAULT, null, platform, nanoClock);
     }
 
     private OverlayNode(
             NodeConfig config,
-            IpAddress dataPath,
-            IpAddress reachedAt,
             NodeOptions options,
-            int underlayMtu,
             @Nullable Managers managers,
             Platform platform,
             LongSupplier nanoClock)
             throws IOException {
         this.options = options;
-        try {
-            this.context = new NodeContext(
-                    config,
-                    dataPath,
-                    reachedAt,
-                    options.ports(),
-                    options.gatewayOf(config),
-                    options.newBufferBudget(),
-                    NetworkPolicies.loadStore(config, options, managers != null),
-                    underlayMtu,
-                    platform,
-                    nanoClock,
-                    System::currentTimeMillis,
-                    ENTROPY.get(),
-                    this::updateHealthChecks,
-                    shutdown);
-            if (managers != null) {
-                context.peers().vteps().identifyByName();
-            }
-            context.multicast().deleteAbandonedDevices();
-            this.networks = new NodeNetworks(context, new NodeSockets(context, options.drainTimeout()));
-            this.health = new HealthChecks(
-                    context.lock(),
-                    HealthChecks.scheduler(config.name()),
-                    HealthChecks.probeExecutor(),
-                    context.errors());
-            shutdown.add(ShutdownSequence.Component.HEALTH, health::stop);
-            this.cluster = new NodeCluster(
-                    context,
-                    networks,
-                    options,
-                    shutdown,
-                    managers,
-                    ENTROPY.get(),
-                    new DerivedKeys(),
-                    this::encryptPaths);
-            this.flows = new NodeFlows(context, networks, cluster, managers);
-            context.setView(new NodeExplainAdapter(this, context, cluster));
-            cluster.queries().handle(PeerQueries.Topic.EXPLAIN, NodeExplainAdapter.responder(context));
-            report.include(cluster::joinProblems);
-            report.include(new NodeProblems(
-                    this,
-                    context.errors(),
-                    context.bufferBudget(),
-                    managers == null ? _ -> false : managers::isRemoved,
-                    this::outdatedMembers,
-                    context.prober()::paths,
-                    System::currentTimeMillis));
-            report.include(cluster.traversal()::problems);
-            report.include(context.multicast()::problems);
-            report.include(() -> context.policyStore().failure().stream()
-                    .map(detail -> new Problem(Problem.ERROR, "policy file", detail))
-                    .toList());
-            cluster.start(this::learn);
-        } catch (IOException | RuntimeException e) {
-            shutdown.run();
-            throw e;
-        }
+        this.node = new NodeAssembly(
+                config, options, managers, platform, nanoClock, options.newBufferBudget(), Caller::new);
+        this.flows = new NodeFlows(node.flows, node.dataPaths);
+        node.problemSources.forEach(report::include);
     }
 
     /**
@@ -221,17 +113,7 @@ public final class OverlayNode implements AutoCloseable {
      * @return whether the warm-up ran to completion
      */
     public boolean warmUp() throws IOException {
-        Platform.Loop loop = context.platform().openLoop(dataPath(), config().offloads());
-        if (loop == null) {
-            return false;
-        }
-        try (var warmUp = new WarmUp(loop, context.dataPaths().paths(), context.guards())) {
-            AeadEngine engine;
-            synchronized (context.lock()) {
-                engine = networks.encryption().engineInUse();
-            }
-            return warmUp.run(this::isBusy, engine);
-        }
+        return node.warmUp.dataPath();
     }
 
     /**
@@ -241,21 +123,12 @@ public final class OverlayNode implements AutoCloseable {
      * @return whether the warm-up ran to completion
      */
     public boolean warmUpPorts() throws IOException {
-        return context.dataPaths().callOnNewThread("dunlin-port-warm-up", () -> {
-            try (var loop = context.hostLoops().startForWarmUp();
-                    var warmUp = new MeshWarmUp(loop, context.nanoClock(), context.entropy())) {
-                return warmUp.run(this::isBusy);
-            }
-        });
-    }
-
-    private boolean isBusy() {
-        return closed || context.dataPaths().received() > BUSY_PACKETS;
+        return node.warmUp.ports();
     }
 
     /** Returns the configuration that the node was started with. */
     public NodeConfig config() {
-        return context.config();
+        return node.env.config();
     }
 
     /** Returns the options that the node was started with. */
@@ -265,12 +138,12 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns the node's name. */
     public String name() {
-        return context.name();
+        return node.env.name();
     }
 
     /** Returns the node's own address on the underlay. */
     public IpAddress dataPath() {
-        return context.dataPath();
+        return node.env.dataPath();
     }
 
     /**
@@ -278,7 +151,7 @@ public final class OverlayNode implements AutoCloseable {
      * {@linkplain PortPolicy free port}.
      */
     public int dataPathPort() {
-        return context.dataPaths().port();
+        return node.dataPaths.port();
     }
 
     /**
@@ -286,14 +159,14 @@ public final class OverlayNode implements AutoCloseable {
      * if gossip is not configured.
      */
     public Optional<HostPort> gossipAddress() {
-        return Optional.ofNullable(context.member())
+        return node.membership.member()
                 .map(ClusterMember::address)
                 .map(address -> new HostPort(IpAddress.of(address.getAddress()).toString(), address.getPort()));
     }
 
     /** Returns the MTU of the underlay, in bytes. */
     public int underlayMtu() {
-        return context.underlayMtu();
+        return node.env.underlayMtu();
     }
 
     /**
@@ -301,7 +174,7 @@ public final class OverlayNode implements AutoCloseable {
      * and the reason for a fallback.
      */
     public String socketKind() {
-        return context.dataPaths().socketKind();
+        return node.dataPaths.socketKind();
     }
 
     /**
@@ -348,35 +221,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException as for {@link #network(NetworkSpec, NetworkOptions)}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
-        synchronized (context.lock()) {
-            requireOpen();
-            specs.forEach(networks::requireNew);
-        }
-        AddressAuthority authority = context.addresses();
-        List<NetworkSpec> resolved = authority.open(specs, options); // outside the lock, because it may block
-        var created = new ArrayList<OverlayNetwork>();
-        try {
-            return context.change(() -> {
-                requireOpen();
-                for (NetworkSpec spec : resolved) {
-                    networks.requireNew(spec);
-                    created.add(networks.add(spec, options.getOrDefault(spec.name(), NetworkOptions.DEFAULT)));
-                }
-                return List.copyOf(created);
-            });
-        } catch (RuntimeException e) {
-            created.reversed().forEach(OverlayNetwork::abandon);
-            synchronized (context.lock()) {
-                // Another thread may have attached the node to one of these networks in the meantime.
-                List<String> live =
-                        networks.all().stream().map(each -> each.spec().name()).toList();
-                specs.stream()
-                        .map(NetworkSpec::name)
-                        .filter(name -> !live.contains(name))
-                        .forEach(authority::close);
-            }
-            throw e;
-        }
+        return facadesOf(node.networks.open(specs, options));
     }
 
     /**
@@ -389,37 +234,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if the node is closed
      */
     public void associate(SecurityAssociations associations) throws IOException {
-        synchronized (context.lock()) {
-            requireOpen();
-            networks.encryption().setStatic(associations);
-        }
-    }
-
-    private final class DerivedKeys implements NodeKeyAdapter.DataPathKeys {
-        /** Does nothing after the node is closed, because the keys have been wiped by then. */
-        @Override
-        public void derive(SecurityAssociations associations) throws IOException {
-            synchronized (context.lock()) {
-                if (!closed) {
-                    networks.encryption().setDerived(associations);
-                }
-            }
-        }
-
-        @Override
-        public boolean isEncrypting() {
-            return networks.encryption().engineInUse() != null;
-        }
-    }
-
-    private void encryptPaths() {
-        synchronized (context.lock()) {
-            try {
-                networks.encryptPaths();
-            } catch (IOException e) {
-                context.errors().record("cannot install the security associations of encrypted paths", e);
-            }
-        }
+        node.encryption.setStatic(associations);
     }
 
     /**
@@ -430,10 +245,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if the node is closed
      */
     public List<String> revealAssociations() {
-        synchronized (context.lock()) { // prevents keys from being wiped concurrently
-            requireOpen();
-            return networks.encryption().reveal(dataPath(), context.standIns()::addressOf);
-        }
+        return node.encryption.reveal(node.standIns::addressOf);
     }
 
     /**
@@ -443,7 +255,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if the node does not use encrypted gossip
      */
     public void rotateKeys() {
-        cluster.keys()
+        node.membership.keys()
                 .orElseThrow(() -> new IllegalStateException("node \"" + name()
                         + "\" has no keys to rotate: key rotation requires encrypted gossip (GossipConfig.encrypted)"))
                 .rotate();
@@ -451,12 +263,12 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns the key rotation state, or empty if the node does not use encrypted gossip. */
     public Optional<KeysStatus> keys() {
-        return cluster.keys().map(ClusterKeys::status);
+        return node.membership.keys().map(ClusterKeys::status);
     }
 
     /** Returns how the keys shared with each peer are protected, by name. Peers without keys are absent. */
     public Map<String, KeyProtection> keyProtection() {
-        return cluster.keys().map(ClusterKeys::protection).orElse(Map.of());
+        return node.membership.keys().map(ClusterKeys::protection).orElse(Map.of());
     }
 
     /**
@@ -467,18 +279,16 @@ public final class OverlayNode implements AutoCloseable {
      * @return a short human-readable description of each missing prerequisite
      */
     public List<String> waitsFor() {
-        return cluster.waitsFor(this::isEncrypting);
-    }
-
-    private boolean isEncrypting() {
-        synchronized (context.lock()) {
-            return networks.isEncrypting();
-        }
+        return node.membership.waitsFor(node.encryption::isNeeded);
     }
 
     /** Returns the networks that the node is attached to, in creation order. */
     public List<OverlayNetwork> networks() {
-        return networks.snapshot();
+        return facadesOf(node.networks.snapshot());
+    }
+
+    private List<OverlayNetwork> facadesOf(List<AttachedNetwork> networks) {
+        return networks.stream().map(each -> OverlayNetwork.of(node, each)).toList();
     }
 
     /** Returns the node's health report. */
@@ -491,12 +301,12 @@ public final class OverlayNode implements AutoCloseable {
      * ports and egress gateways.
      */
     public BufferBudget bufferBudget() {
-        return context.bufferBudget();
+        return node.bufferBudget;
     }
 
     /** Returns a snapshot of the node's packet, drop and error counters. */
     public NodeStats stats() {
-        return context.dataPaths().stats(context.errors());
+        return node.dataPaths.stats(node.env.errors());
     }
 
     /**
@@ -523,7 +333,7 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if that node is still a live member
      */
     public int reclaimAddresses(String node) {
-        return context.addresses().reclaim(node);
+        return this.node.membership.addresses().reclaim(node);
     }
 
     /**
@@ -531,34 +341,27 @@ public final class OverlayNode implements AutoCloseable {
      * for example after a crash. Always 0 outside a swarm.
      */
     public long collectedAllocations() {
-        return context.addresses().collected();
+        return node.membership.addresses().collected();
     }
 
     /** Returns the usage of the subnet and VNI pools, and the list of known networks. */
     public PoolsStatus pools() {
-        return context.addresses().status();
+        return node.membership.addresses().status();
     }
 
     /** Returns statistics on the state learned through gossip, or empty if gossip is not configured. */
     public Optional<ClusterStats> cluster() {
-        ClusterMember member = context.member();
-        if (member == null) {
-            return Optional.empty();
-        }
-        int members = member.members();
-        synchronized (context.lock()) {
-            return Optional.of(context.peers().stats(members));
-        }
+        return node.peerStatuses.stats();
     }
 
     /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
-        return new NodePeers(context, cluster);
+        return new NodePeers(node.membership, node.peerStatuses);
     }
 
     /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */
     public NodePaths paths() {
-        return new NodePaths(context, cluster.traversal());
+        return new NodePaths(node.pathStatuses);
     }
 
     /**
@@ -569,66 +372,12 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalArgumentException if the target has another form
      */
     public Explanation explain(String target) throws InterruptedException {
-        return new Explainer(context.view()).explain(null, target);
-    }
-
-    /** Returns the node's security associations. The caller must hold the lock. */
-    NodeEncryption encryption() {
-        return networks.encryption();
-    }
-
-    private List<String> outdatedMembers() {
-        synchronized (context.lock()) {
-            return context.peers().vteps().outdated();
-        }
-    }
-
-    private void updateHealthChecks() {
-        networks.updateHealthChecks(health);
-    }
-
-    private void learn(List<ClusterMember.Update> batch) {
-        context.change(() -> {
-            if (!closed) {
-                networks.all().forEach(network -> network.policies().learn());
-                batch.forEach(this::learn);
-                cluster.traversal().publishPeers();
-                context.multicast().directory().publish(context.peers()::vtepOf);
-                networks.adoptOlderServices();
-                context.peers().logMembershipChanges();
-            }
-        });
-    }
-
-    private void learn(ClusterMember.Update update) {
-        switch (update) {
-            // NetworkPolicies reads its table itself; these updates only wake the node.
-            case ClusterMember.Update.Changed(var change)
-            when change.row().table().equals(PolicyRecord.TABLE) -> {}
-            case ClusterMember.Update.OwnerExpired(var table, var _) when table.equals(PolicyRecord.TABLE) -> {}
-            case ClusterMember.Update.Changed(var change) ->
-                consumerOf(change.row().table()).apply(change);
-            case ClusterMember.Update.OwnerExpired(var table, var owner) ->
-                consumerOf(table).discardRetained(table, owner);
-        }
-    }
-
-    private RowConsumer consumerOf(String table) {
-        if (table.equals(GroupRecord.TABLE)) {
-            return context.multicast().directory();
-        }
-        return table.equals(ServiceRecord.TABLE) ? context.services() : context.peers();
+        return new Explainer(node.explainer).explain(null, target);
     }
 
     /** Returns the node's internals, for tests. */
-    NodeContext context() {
-        return context;
-    }
-
-    private void requireOpen() {
-        if (closed) {
-            throw new IllegalStateException("node \"" + name() + "\" is closed");
-        }
+    NodeAssembly parts() {
+        return node;
     }
 
     /**
@@ -637,13 +386,7 @@ public final class OverlayNode implements AutoCloseable {
      * automatically. Call this method before any other action that disconnects the node from its peers.
      */
     public void drainSockets() {
-        networks.sockets().drain(endpoints());
-    }
-
-    private List<Endpoint> endpoints() {
-        return networks().stream()
-                .flatMap(network -> network.endpoints().stream())
-                .toList();
+        node.sockets.drain(node.networks.endpoints());
     }
 
     /**
@@ -653,19 +396,6 @@ public final class OverlayNode implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        networks.sockets().shutDown(endpoints());
-        cluster.stop();
-        context.policyStore().close();
-        synchronized (context.lock()) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            try {
-                networks.close();
-            } finally {
-                shutdown.run();
-            }
-        }
+        node.close();
     }
 }

@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
@@ -10,17 +10,14 @@ import java.util.List;
  * {@link EndpointSpec#service}. Thread-safe.
  */
 public final class OverlayService implements AutoCloseable {
-    private final NetworkServices owner;
+    private final LocalServices.Announced service;
 
-    /**
-     * The service's definition, which is replaced if an older service with the same name is discovered. Guarded by the
-     * node's lock.
-     */
-    private ServiceRecord record;
+    private OverlayService(LocalServices.Announced service) {
+        this.service = service;
+    }
 
-    OverlayService(NetworkServices owner, ServiceRecord record) {
-        this.owner = owner;
-        this.record = record;
+    static OverlayService of(LocalServices.Announced service) {
+        return service.facade().get(OverlayService.class, () -> new OverlayService(service));
     }
 
     /** Returns the service's name. */
@@ -30,25 +27,12 @@ public final class OverlayService implements AutoCloseable {
 
     /** Returns the specification, including the allocated virtual IPs. */
     public ServiceSpec spec() {
-        return record().spec();
+        return service.record().spec();
     }
 
     /** Returns the virtual IPs, or an empty list in DNS round-robin mode. */
     public List<IpAddress> vips() {
         return spec().vips();
-    }
-
-    ServiceRecord record() {
-        synchronized (owner.lock()) {
-            return record;
-        }
-    }
-
-    /**
-     * Replaces the service's definition with an older one that has the same name. The caller must hold the node's lock.
-     */
-    void setRecord(ServiceRecord older) {
-        record = older;
     }
 
     /**
@@ -57,6 +41,6 @@ public final class OverlayService implements AutoCloseable {
      */
     @Override
     public void close() {
-        owner.remove(this);
+        service.close();
     }
 }

@@ -1,11 +1,11 @@
 package io.dunlin.node;
 
+import io.dunlin.node.syntax.PortOptionsParser;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * Controls which client address the backends of a published TCP port see.
@@ -25,9 +25,6 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
      * the swarm managers store for each port.
      */
     public static final int MOST_BALANCERS = 32;
-
-    static final String BALANCER = "balancer";
-    static final Set<String> FIELDS = Set.of("proxy", "snat", BALANCER);
 
     /** A version of the PROXY protocol. */
     public enum Proxy {
@@ -58,52 +55,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
      * @throws IllegalArgumentException if a field or value is invalid
      */
     public static PortOptions parse(String text) {
-        PortOptions options = DEFAULT;
-        for (String field : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-            String[] pair = field.split("=", 2);
-            options = options.with(pair[0], pair.length < 2 ? "" : pair[1]);
-        }
-        return options;
-    }
-
-    /** Sets one option, or adds a load balancer range. */
-    PortOptions with(String field, String value) {
-        return switch (field) {
-            case "proxy" -> new PortOptions(proxy(value), snat, balancers);
-            case "snat" -> new PortOptions(proxy, isSet(value), balancers);
-            case BALANCER -> {
-                var more = new ArrayList<>(balancers);
-                more.add(range(value));
-                yield new PortOptions(proxy, snat, more);
-            }
-            default ->
-                throw new IllegalArgumentException(
-                        "invalid field \"" + field + "\": expected proxy=, snat= or balancer=");
-        };
-    }
-
-    private static Proxy proxy(String value) {
-        return switch (value.toLowerCase(Locale.ROOT)) {
-            case "v1" -> Proxy.V1;
-            case "v2" -> Proxy.V2;
-            default -> throw new IllegalArgumentException("invalid proxy " + value + ": expected v1 or v2");
-        };
-    }
-
-    private static boolean isSet(String value) {
-        return switch (value.toLowerCase(Locale.ROOT)) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new IllegalArgumentException("invalid snat " + value + ": expected true or false");
-        };
-    }
-
-    private static Cidr range(String value) {
-        if (value.contains("/")) {
-            return Cidr.parse(value);
-        }
-        IpAddress only = IpAddress.parse(value);
-        return new Cidr(only, only.bits());
+        return PortOptionsParser.parse(text);
     }
 
     /**
@@ -127,7 +79,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         if (snat) {
             fields.add("snat=true");
         }
-        balancers.forEach(range -> fields.add(BALANCER + "=" + range));
+        balancers.forEach(range -> fields.add("balancer=" + range));
         return String.join(",", fields);
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
+import io.dunlin.node.syntax.PublishedPortParser;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ public record PublishedPort(
      */
     public static final int MOST = 1000;
 
-    static final int MAX_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     /** The default ports for manager, gossip and data-path traffic. These ports cannot be published. */
     private static final Set<Integer> RESERVED_TCP = Set.of(2377, 7946);

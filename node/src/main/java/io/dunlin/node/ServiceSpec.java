@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,11 +93,7 @@ public record ServiceSpec(
     public ServiceSpec vip(String address) {
         var all = new ArrayList<>(vips);
         all.add(IpAddress.parse(address));
-        return vips(all);
-    }
-
-    ServiceSpec vips(List<IpAddress> allocated) {
-        return new ServiceSpec(name, mode, allocated, ports, strategy, prefersLocal, timeouts, health);
+        return new ServiceSpec(name, mode, all, ports, strategy, prefersLocal, timeouts, health);
     }
 
     /**
@@ -161,37 +156,5 @@ public record ServiceSpec(
     /** Sets the policy that says who may call the service. Call this after the other setters. */
     public RestrictedServiceSpec policy(AccessPolicy policy) {
         return new RestrictedServiceSpec(this, policy);
-    }
-
-    /**
-     * Returns whether the two specifications are equivalent. Names are compared case-insensitively, and virtual IPs are
-     * ignored if this specification has none.
-     */
-    boolean matches(ServiceSpec other) {
-        return normalized().equals(other.normalized()) && (vips.isEmpty() || vips.equals(other.vips));
-    }
-
-    private ServiceSpec normalized() {
-        String folded = name.toLowerCase(Locale.ROOT);
-        return new ServiceSpec(folded, mode, List.of(), ports, strategy, prefersLocal, timeouts, health);
-    }
-
-    /**
-     * Returns a human-readable summary of all settings except the name, for messages about conflicting service
-     * definitions.
-     */
-    String describe() {
-        var describe = new StringBuilder(mode.text());
-        vips.forEach(vip -> describe.append(' ').append(vip));
-        describe.append(ports.isEmpty() ? ", all ports" : ", ports");
-        ports.forEach(port -> describe.append(' ').append(port));
-        describe.append(", ").append(strategy.text());
-        if (prefersLocal) {
-            describe.append(", prefers local");
-        }
-        if (!timeouts.equals(FlowTimeouts.DEFAULT)) {
-            describe.append(", ").append(timeouts);
-        }
-        return describe.append(health == null ? "" : ", health " + health).toString();
     }
 }

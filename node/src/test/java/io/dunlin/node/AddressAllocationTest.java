@@ -82,10 +82,10 @@ class AddressAllocationTest {
     @Test
     void theLoserOfTwoConcurrentOpensLeavesTheNetworkOpen() throws IOException {
         try (var node = OverlayNode.start(alone("127.0.11.1"))) {
-            AddressAuthority real = node.context().addresses();
+            AddressAuthority real = node.parts().membership.addresses();
             InvocationHandler overtaken = (_, method, arguments) -> {
                 if (method.getName().equals("open")) {
-                    node.context().setAddressAuthority(real);
+                    node.parts().membership.setAddresses(real);
                     // A swarm's authority grants both requests.
                     return List.of(node.network(BACKEND).spec());
                 }
@@ -93,7 +93,7 @@ class AddressAllocationTest {
             };
             Class<?>[] types = {AddressAuthority.class};
             var proxy = (AddressAuthority) Proxy.newProxyInstance(types[0].getClassLoader(), types, overtaken);
-            node.context().setAddressAuthority(proxy);
+            node.parts().membership.setAddresses(proxy);
 
             assertThatThrownBy(() -> node.network(BACKEND)).hasMessageContaining("already has a network");
             assertThat(addressOf(attach(node.networks().getFirst(), "web"))).isEqualTo(IpAddress.parse("10.20.0.2"));
@@ -107,7 +107,7 @@ class AddressAllocationTest {
             var other = NetworkSpec.named("other");
 
             // This is the call of a thread that has passed the node's own check before the network existed.
-            assertThatThrownBy(() -> node.context().addresses().open(List.of(other, BACKEND)))
+            assertThatThrownBy(() -> node.parts().membership.addresses().open(List.of(other, BACKEND)))
                     .hasMessage("network \"backend\" is already being opened");
             assertThat(addressOf(attach(network, "web"))).isEqualTo(IpAddress.parse("10.20.0.2"));
             assertThat(node.network(other).spec().subnets()).hasSize(1);

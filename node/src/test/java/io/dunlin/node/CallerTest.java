@@ -219,7 +219,7 @@ class CallerTest {
 
     @Test
     void aLookupDoesNotWaitForTheNodesLock() throws Exception {
-        synchronized (one.context().lock()) {
+        synchronized (one.parts().lock) {
             assertThat(CompletableFuture.supplyAsync(() -> callerAt("10.0.0.11"))
                             .get(1, TimeUnit.MINUTES))
                     .isPresent();

@@ -144,8 +144,8 @@ class EndpointHealthTest {
     }
 
     private static boolean isServing(OverlayNetwork network) {
-        synchronized (network.node().lock()) {
-            return network.endpoints().getFirst().health().isHealthy();
+        synchronized (network.parts().lock) {
+            return network.endpoints().getFirst().attachment().health().isHealthy();
         }
     }
 }

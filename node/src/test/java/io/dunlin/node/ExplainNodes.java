@@ -144,7 +144,7 @@ public final class ExplainNodes implements AutoCloseable {
     }
 
     public static NodeView view(OverlayNode node) {
-        return node.context().view();
+        return node.parts().explainer;
     }
 
     /** Takes a node's lock on another thread, and returns the action that releases it. */
@@ -152,7 +152,7 @@ public final class ExplainNodes implements AutoCloseable {
         var held = new CompletableFuture<Boolean>();
         var released = new CompletableFuture<Boolean>();
         Thread.ofPlatform().daemon().start(() -> {
-            synchronized (node.context().lock()) {
+            synchronized (node.parts().lock) {
                 held.complete(true);
                 var _ = released.join();
             }
@@ -163,7 +163,7 @@ public final class ExplainNodes implements AutoCloseable {
 
     /** Replaces a node's answers to queries. */
     public static void answerWith(OverlayNode node, PeerQueries.Handler handler) {
-        ((NodeExplainAdapter) view(node)).cluster().queries().handle(PeerQueries.Topic.EXPLAIN, handler);
+        node.parts().explainer.queries().handle(PeerQueries.Topic.EXPLAIN, handler);
     }
 
     @Override

@@ -39,7 +39,7 @@ class FirstConnectionTest {
                     .bytes();
 
             // A node applies gossip under its lock, whereas its workers never take it.
-            synchronized (a.context().lock()) {
+            synchronized (a.parts().lock) {
                 Endpoint client = attach(onB, "client", "10.0.0.4");
                 assertThat(client.packets().write(ByteBuffer.wrap(syn))).isTrue();
                 await(() -> a.stats().drops().getOrDefault(DropReason.SPOOFED_SOURCE, 0L) == 1);

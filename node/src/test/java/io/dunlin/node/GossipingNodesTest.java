@@ -14,7 +14,6 @@ import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,7 @@ class GossipingNodesTest {
     }
 
     private static ClusterMember memberOf(OverlayNode node) {
-        return Objects.requireNonNull(node.context().member());
+        return node.parts().membership.member().orElseThrow();
     }
 
     private static Endpoint attach(OverlayNetwork network, String name, String address) throws IOException {

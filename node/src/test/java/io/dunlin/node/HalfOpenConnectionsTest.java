@@ -50,7 +50,7 @@ class HalfOpenConnectionsTest {
             Socket fresh = client.socketFactory().createSocket(peer, 80);
             Socket accepted = listener.accept();
 
-            onA.sockets().probe(List.of(client), Set.of(IpAddress.parse(peer)));
+            onA.parts().sockets.probe(List.of(client.attachment()), Set.of(IpAddress.parse(peer)));
 
             assertThatThrownBy(() -> old.getInputStream().read()).hasMessage("Connection reset");
             accepted.getOutputStream().write(7);

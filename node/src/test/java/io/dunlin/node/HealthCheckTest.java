@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static io.dunlin.node.network.services.ServiceConflicts.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,14 +29,13 @@ class HealthCheckTest {
 
     @Test
     void aServiceIsDescribedInItsInputSyntax() {
-        assertThat(ServiceSpec.named("web")
+        assertThat(describe(ServiceSpec.named("web")
                         .vip("10.0.0.5")
                         .port(80)
                         .preferLocal()
-                        .health(HealthCheck.tcp(8080))
-                        .describe())
+                        .health(HealthCheck.tcp(8080))))
                 .isEqualTo("vip 10.0.0.5, ports 80/tcp, round-robin, prefers local,"
                         + " health tcp:8080 every 5000 ms, timeout 2000 ms, 3 retries");
-        assertThat(ServiceSpec.named("web").dnsRoundRobin().describe()).isEqualTo("dnsrr, all ports, round-robin");
+        assertThat(describe(ServiceSpec.named("web").dnsRoundRobin())).isEqualTo("dnsrr, all ports, round-robin");
     }
 }

@@ -100,14 +100,9 @@ class IdentitiesPropertyTest {
         private ForwardingTable routes = ForwardingTable.empty();
 
         Node() {
-            NetworkSpec network = NetworkSpec.named("net");
             services.watchOwnEndpoints(identities);
             peers.opened(VNI, this);
-            identities.opened(
-                    VNI,
-                    this,
-                    (endpoint, node, names, labels, addresses, isGranted) ->
-                            new Caller(endpoint, node, network, names, labels, addresses, isGranted));
+            identities.opened(NetworkSpec.named("net").vni(VNI.value()), this, Caller::new);
         }
 
         @Override

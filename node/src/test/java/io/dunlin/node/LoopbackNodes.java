@@ -12,7 +12,6 @@ import io.dunlin.testkit.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * Starts nodes in this JVM on loopback. Each has its own address in 127.0.0.0/8, and all use the same port. Endpoints
@@ -56,7 +55,7 @@ final class LoopbackNodes {
     OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
         OverlayNode node = OverlayNode.start(config, options);
         if (seed.isEmpty()) {
-            seed = HostPort.text(Objects.requireNonNull(node.context().member()).address());
+            seed = HostPort.text(node.parts().membership.member().orElseThrow().address());
         }
         return node;
     }

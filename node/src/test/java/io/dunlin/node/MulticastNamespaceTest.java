@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dunlin.node.NodeConfig.SocketKind;
+import io.dunlin.node.network.endpoints.EndpointGroups;
 import io.dunlin.node.state.multicast.MembershipReport.Change;
 import io.dunlin.node.state.multicast.MembershipReport.Kind;
 import io.dunlin.testkit.NamespaceLab;
@@ -177,10 +178,8 @@ class MulticastNamespaceTest {
                     new Change(Kind.LEAVE, IpAddress.parse(GROUPS.get(0))),
                     new Change(Kind.LEAVE, IpAddress.parse(GROUPS.get(1))),
                     new Change(Kind.BLOCK, IpAddress.parse(GROUPS.get(2))));
-            network.node()
-                    .multicast()
-                    .directory()
-                    .report(Objects.requireNonNull(endpoint.groups().member()), changes, System.nanoTime());
+            EndpointGroups groups = endpoint.attachment().groups();
+            groups.directory().report(Objects.requireNonNull(groups.member()), changes, System.nanoTime());
             awaitGroups(endpoint, GROUPS);
         }
     }

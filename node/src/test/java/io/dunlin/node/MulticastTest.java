@@ -91,8 +91,8 @@ class MulticastTest {
     static void awaitVteps(OverlayNetwork network, String group, int count) {
         IpAddress address = IpAddress.parse(group);
         await(() -> {
-            Receivers receivers = network.node()
-                    .multicast()
+            Receivers receivers = network.parts()
+                    .multicast
                     .directory()
                     .table()
                     .receivers(network.vni().value(), address.high(), address.low());

@@ -282,7 +282,7 @@ class NatTraversalNamespaceTest {
         exchange(connection);
 
         // The relay drops everything, but still announces that it relays.
-        relay.context().dataPaths().paths().setRelayLimits(RelayLimits.OFF);
+        relay.parts().dataPaths.paths().setRelayLimits(RelayLimits.OFF);
         connection.client().getOutputStream().write(1);
         Await.await(
                 lab::describe,

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,7 +139,7 @@ class OutboundOnlyNodeTest {
 
     /** Crashes a node, so that its peer still has the old record when the new one arrives. */
     private OverlayNode restart(OverlayNode node, NodeOptions options) throws IOException {
-        Objects.requireNonNull(node.context().member()).simulateCrash();
+        node.parts().membership.member().orElseThrow().simulateCrash();
         node.close();
         nodes.remove(node);
         OverlayNode restarted = start(node.name(), "127.0.46.2", options);

@@ -41,7 +41,7 @@ class ReusedAddressTest {
                     || one.keyProtection().size() + two.keyProtection().size() == 2);
 
             // While its lock is held, the node applies no gossip, but its data path keeps running.
-            synchronized (one.context().lock()) {
+            synchronized (one.parts().lock) {
                 send(api, "allowed");
                 assertThat(receive(server)).isEqualTo("allowed");
                 api.close();

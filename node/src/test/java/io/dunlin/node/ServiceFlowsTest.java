@@ -129,7 +129,7 @@ class ServiceFlowsTest {
             var here = attach(onOne, "web.1");
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(there) == 1);
-            Objects.requireNonNull(two.context().member()).simulateCrash();
+            two.parts().membership.member().orElseThrow().simulateCrash();
             awaitBackends(onOne, "web.1");
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(here) == 1);

@@ -40,11 +40,7 @@ final class ServiceNodes {
     }
 
     static @Nullable Service service(OverlayNetwork network, String name) {
-        return network.node()
-                .services()
-                .table()
-                .getAcquire()
-                .service(network.vni().value(), name);
+        return network.parts().explainer.directory().table().service(network.vni().value(), name);
     }
 
     /** Waits until exactly these backends of "web" are healthy. */

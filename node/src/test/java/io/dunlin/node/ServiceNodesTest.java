@@ -119,7 +119,7 @@ class ServiceNodesTest {
             attach(onOne, "web.1");
             attach(two.network(BACKEND), "web.2");
             awaitBackends(onOne, "web.1", "web.2");
-            Objects.requireNonNull(two.context().member()).simulateCrash();
+            two.parts().membership.member().orElseThrow().simulateCrash();
             awaitBackends(onOne, "web.1");
             Backend lost = Objects.requireNonNull(
                     Objects.requireNonNull(service(onOne, "web")).backend("web.2"));
@@ -229,7 +229,7 @@ class ServiceNodesTest {
                 var two = nodes.start("127.0.12.2")) {
             one.network(BACKEND);
             var onTwo = two.network(BACKEND);
-            Objects.requireNonNull(one.context().member()).simulateCrash(); // this node would allocate the VIP
+            one.parts().membership.member().orElseThrow().simulateCrash(); // this node would allocate the VIP
             var outcome = new CompletableFuture<OverlayService>();
             var maker = Thread.ofPlatform().start(() -> {
                 try {
@@ -240,12 +240,11 @@ class ServiceNodesTest {
             });
             await(() -> maker.getState() == Thread.State.TIMED_WAITING);
             var heard = new ServiceRecord(onTwo.vni(), ServiceSpec.named("web").vip("10.30.0.9"), "n3", 1);
-            synchronized (two.context().lock()) {
-                two.context()
-                        .services()
+            synchronized (two.parts().lock) {
+                two.parts().services
                         .apply(new RowChange.Added(
                                 new Row(ServiceRecord.TABLE, heard.key(), heard.encode(), "n3", 1, 1)));
-                two.context().services().publishAndNotify();
+                two.parts().services.publishAndNotify();
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))
                     .hasMessage("network \"backend\": service \"web\" is already being created");

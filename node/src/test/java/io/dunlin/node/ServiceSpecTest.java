@@ -1,5 +1,7 @@
 package io.dunlin.node;
 
+import static io.dunlin.node.network.services.ServiceConflicts.describe;
+import static io.dunlin.node.network.services.ServiceConflicts.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.FlowTimeouts;
@@ -25,22 +27,22 @@ class ServiceSpecTest {
 
     @Test
     void namesAreCaseInsensitive() {
-        assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(80))).isTrue();
-        assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(81))).isFalse();
+        assertThat(matches(ServiceSpec.named("Web").port(80), WEB.port(80))).isTrue();
+        assertThat(matches(ServiceSpec.named("Web").port(80), WEB.port(81))).isFalse();
     }
 
     @Test
     void onlyTheRequestMayOmitVips() {
-        assertThat(WEB.matches(WEB.vip("10.0.0.5"))).isTrue();
-        assertThat(WEB.vip("10.0.0.5").matches(WEB)).isFalse();
+        assertThat(matches(WEB, WEB.vip("10.0.0.5"))).isTrue();
+        assertThat(matches(WEB.vip("10.0.0.5"), WEB)).isFalse();
     }
 
     @Test
     void theTextShowsTimeoutsThatAreNotTheUsualOnes() {
         var slow = WEB.timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofHours(1)));
-        assertThat(slow.matches(WEB)).isFalse();
-        assertThat(WEB.describe()).isEqualTo("vip, all ports, round-robin");
-        assertThat(slow.describe())
+        assertThat(matches(slow, WEB)).isFalse();
+        assertThat(describe(WEB)).isEqualTo("vip, all ports, round-robin");
+        assertThat(describe(slow))
                 .startsWith("vip, all ports, round-robin, FlowTimeouts[")
                 .contains("udp=PT1H,");
     }

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -101,7 +100,7 @@ class ServicesNamespaceTest {
             nodes[i] = node;
             seed = seed.isEmpty()
                     ? HostPort.text(
-                            Objects.requireNonNull(node.context().member()).address())
+                            node.parts().membership.member().orElseThrow().address())
                     : seed;
             var spec =
                     NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64");

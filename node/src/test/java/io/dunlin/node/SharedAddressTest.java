@@ -25,7 +25,6 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -126,7 +125,7 @@ class SharedAddressTest {
     }
 
     private static void crash(OverlayNode node) throws IOException {
-        Objects.requireNonNull(node.context().member()).simulateCrash();
+        node.parts().membership.member().orElseThrow().simulateCrash();
         node.close();
     }
 
@@ -360,13 +359,13 @@ class SharedAddressTest {
         int gossipPort = b.gossipAddress().orElseThrow().port();
         int dataPathPort = b.dataPathPort();
 
-        assertThat(b.context().isFreePortInUse(dataPathPort)).isTrue();
-        await(() -> a.context().isFreePortInUse(gossipPort) && a.context().isFreePortInUse(dataPathPort));
-        assertThat(a.context().isFreePortInUse(gossipPort + 2)).isFalse();
-        assertThat(a.context().isFreePortInUse(dataPathPort + 2)).isFalse();
+        assertThat(b.parts().isFreePortInUse(dataPathPort)).isTrue();
+        await(() -> a.parts().isFreePortInUse(gossipPort) && a.parts().isFreePortInUse(dataPathPort));
+        assertThat(a.parts().isFreePortInUse(gossipPort + 2)).isFalse();
+        assertThat(a.parts().isFreePortInUse(dataPathPort + 2)).isFalse();
 
         b.close();
-        await(() -> !a.context().isFreePortInUse(dataPathPort));
+        await(() -> !a.parts().isFreePortInUse(dataPathPort));
     }
 
     @Test

@@ -26,7 +26,7 @@ class SnapshotRestoreTest {
 
     /** Returns the path key of node b, as the given node has learned it. */
     private static Optional<Bytes> announcedKey(OverlayNode node) {
-        return Objects.requireNonNull(node.context().member()).nodes().stream()
+        return node.parts().membership.member().orElseThrow().nodes().stream()
                 .filter(row -> row.owner().equals("b"))
                 .flatMap(row -> NodeRecord.decode(row.value()).stream())
                 .map(record -> Objects.requireNonNull(record.paths()).publicKey())

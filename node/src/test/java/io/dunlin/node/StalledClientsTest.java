@@ -110,13 +110,13 @@ class StalledClientsTest {
     @ParameterizedTest
     @EnumSource(names = {"PORTABLE", "AUTO"})
     void stalledClientsHoldLittleOthersAreServedAndAFullNodeRefuses(SocketKind kind) throws Exception {
-        withPublishedPort(kind, (node, port) -> stall(node.context().bufferBudget(), port));
+        withPublishedPort(kind, (node, port) -> stall(node.bufferBudget(), port));
     }
 
     @Test
     void anExhaustedBudgetEvictsAStalledClientAndReportsIt() throws Exception {
         withPublishedPort(SocketKind.AUTO, (node, port) -> {
-            BufferBudget budget = node.context().bufferBudget();
+            BufferBudget budget = node.bufferBudget();
             Socket client = connect(port);
             read(client, 1);
             assertThat(budget.tryReserve(Math.toIntExact(budget.limit()))).isTrue();

@@ -65,7 +65,7 @@ class WorkersNamespaceTest {
     }
 
     private static long busy(OverlayNode node, Counter counter) {
-        return node.context().dataPaths().all().stream()
+        return node.parts().dataPaths.all().stream()
                 .filter(path -> path.counters().get(counter) > 0)
                 .count();
     }
@@ -73,7 +73,7 @@ class WorkersNamespaceTest {
     @Test
     void flowsSpreadOverAllWorkersAndArriveWhole() throws IOException {
         start(NodeConfig.named("n").workers(3));
-        assertThat(a.context().dataPaths().all()).hasSize(3);
+        assertThat(a.parts().dataPaths.all()).hasSize(3);
         flows();
         assertThat(busy(a, Counter.DEVICE_RECEIVED_PACKETS))
                 .as("queues of the device")

@@ -4,8 +4,12 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
-import io.dunlin.node.NodeConfig;
 import io.dunlin.node.packet.workers.DataPaths;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.runtime.ShutdownSequence;
+import io.dunlin.node.state.NodeKeyAdapter;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
@@ -16,33 +20,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The encryption state of a node's data path: the AES-GCM engine, the static security associations, and those derived
- * from the cluster's keys. A static association takes precedence over a derived one for the same VTEP. Guarded by the
- * node's lock.
+ * from the cluster's keys. A static association takes precedence over a derived one for the same VTEP. Thread-safe.
  */
-public final class NodeEncryption {
+public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
     private static final PrintableLog LOG = PrintableLog.of(NodeEncryption.class);
 
-    private final String node;
-    private final NodeConfig.Engine choice;
+    private final NodeEnvironment env;
+    private final NodeLock lock;
+    private final ShutdownSequence shutdown;
     private final DataPaths dataPaths;
-    private final BooleanSupplier isNeeded;
+    private final BooleanSupplier hasEncryptedNetwork;
 
+    @GuardedBy("lock")
     private SecurityAssociations configured = SecurityAssociations.NONE;
+
+    @GuardedBy("lock")
     private SecurityAssociations derived = SecurityAssociations.NONE;
+
+    @GuardedBy("lock")
+    private boolean hasEncryptedPaths;
+
     private volatile @Nullable AeadEngine engine;
 
-    /**
-     * Creates the encryption state of a node, initially without security associations.
-     *
-     * @param node the node's name
-     * @param choice the AES-GCM implementation to use
-     * @param isNeeded reports whether the node is attached to an encrypted network
-     */
-    public NodeEncryption(String node, NodeConfig.Engine choice, DataPaths dataPaths, BooleanSupplier isNeeded) {
-        this.node = node;
-        this.choice = choice;
+    public NodeEncryption(
+            NodeEnvironment env,
+            NodeLock lock,
+            ShutdownSequence shutdown,
+            DataPaths dataPaths,
+            BooleanSupplier hasEncryptedNetwork) {
+        this.env = env;
+        this.lock = lock;
+        this.shutdown = shutdown;
         this.dataPaths = dataPaths;
-        this.isNeeded = isNeeded;
+        this.hasEncryptedNetwork = hasEncryptedNetwork;
     }
 
     /**
@@ -50,48 +60,84 @@ public final class NodeEncryption {
      * associations.
      */
     public void setStatic(SecurityAssociations associations) throws IOException {
-        configured = associations;
-        install();
+        synchronized (lock) {
+            shutdown.requireOpen();
+            configured = associations;
+            install();
+        }
     }
 
-    /**
-     * Replaces the security associations derived from the cluster's keys. When this method returns, no worker still
-     * uses the previous associations.
-     */
-    public void setDerived(SecurityAssociations associations) throws IOException {
-        derived = associations;
-        install();
+    /** Does nothing after the node is closed, because the keys have been wiped by then. */
+    @Override
+    public void derive(SecurityAssociations associations) throws IOException {
+        synchronized (lock) {
+            if (!shutdown.isClosed()) {
+                derived = associations;
+                install();
+            }
+        }
+    }
+
+    /** Installs the cluster's keys from now on, because a path needs them for plain networks too. */
+    public void encryptPaths() {
+        synchronized (lock) {
+            hasEncryptedPaths = true;
+            try {
+                install();
+            } catch (IOException e) {
+                env.errors().record("cannot install the security associations of encrypted paths", e);
+            }
+        }
+    }
+
+    /** Returns whether the node is attached to an encrypted network, or has had a path that is not direct. */
+    public boolean isNeeded() {
+        synchronized (lock) {
+            return hasEncryptedPaths || hasEncryptedNetwork.getAsBoolean();
+        }
+    }
+
+    @Override
+    public boolean isEncrypting() {
+        return engine != null;
     }
 
     /**
      * Installs the current security associations in the data-path workers. Associations derived from the cluster's keys
-     * are installed only if the node is attached to an encrypted network.
+     * are installed only if they are {@linkplain #isNeeded needed}.
      */
     public void install() throws IOException {
-        SecurityAssociations all = associations();
-        if (engine != null || !all.equals(SecurityAssociations.NONE)) {
-            dataPaths.adopt(all, engine());
+        synchronized (lock) {
+            SecurityAssociations all = associations();
+            if (engine != null || !all.equals(SecurityAssociations.NONE)) {
+                dataPaths.adopt(all, engine());
+            }
         }
     }
 
+    @GuardedBy("lock")
     private SecurityAssociations associations() {
-        return isNeeded.getAsBoolean() ? configured.and(derived) : configured;
+        return isNeeded() ? configured.and(derived) : configured;
     }
 
     /** Returns a number that changes when a packet is encrypted for a VTEP. */
     public long sentTo(IpAddress vtep) {
-        return associations().outbound().stream()
-                .filter(each -> each.vtep().equals(vtep))
-                .mapToLong(each -> each.sa().used())
-                .sum();
+        synchronized (lock) {
+            return associations().outbound().stream()
+                    .filter(each -> each.vtep().equals(vtep))
+                    .mapToLong(each -> each.sa().used())
+                    .sum();
+        }
     }
 
     /** Returns a number that changes when an authentic packet arrives from a VTEP. */
     public long receivedFrom(IpAddress vtep) {
-        return associations().inbound().stream()
-                .filter(each -> each.vtep().equals(vtep))
-                .mapToLong(each -> each.sa().highestReceived())
-                .sum();
+        synchronized (lock) {
+            return associations().inbound().stream()
+                    .filter(each -> each.vtep().equals(vtep))
+                    .mapToLong(each -> each.sa().highestReceived())
+                    .sum();
+        }
     }
 
     /**
@@ -99,25 +145,29 @@ public final class NodeEncryption {
      *
      * @param underlayAddress returns the address that a VTEP has in captured packets
      */
-    public List<String> reveal(IpAddress dataPath, UnaryOperator<IpAddress> underlayAddress) {
-        // Format each association separately, because several VTEPs can have the same underlay address.
-        SecurityAssociations all = associations();
-        Stream<SecurityAssociations> outbound = all.outbound().stream()
-                .map(each ->
-                        new SecurityAssociations.Outbound(underlayAddress.apply(each.vtep()), each.port(), each.sa()))
-                .map(each -> new SecurityAssociations(List.of(each), List.of()));
-        Stream<SecurityAssociations> inbound = all.inbound().stream()
-                .map(each -> new SecurityAssociations.Inbound(underlayAddress.apply(each.vtep()), each.sa()))
-                .map(each -> new SecurityAssociations(List.of(), List.of(each)));
-        return Stream.concat(outbound, inbound)
-                .flatMap(each -> EspTable.lines(dataPath, each).stream())
-                .toList();
+    public List<String> reveal(UnaryOperator<IpAddress> underlayAddress) {
+        synchronized (lock) { // prevents keys from being wiped concurrently
+            shutdown.requireOpen();
+            // Format each association separately, because several VTEPs can have the same underlay address.
+            SecurityAssociations all = associations();
+            Stream<SecurityAssociations> outbound = all.outbound().stream()
+                    .map(each ->
+                            new SecurityAssociations.Outbound(underlayAddress.apply(each.vtep()), each.port(), each.sa()))
+                    .map(each -> new SecurityAssociations(List.of(each), List.of()));
+            Stream<SecurityAssociations> inbound = all.inbound().stream()
+                    .map(each -> new SecurityAssociations.Inbound(underlayAddress.apply(each.vtep()), each.sa()))
+                    .map(each -> new SecurityAssociations(List.of(), List.of(each)));
+            return Stream.concat(outbound, inbound)
+                    .flatMap(each -> EspTable.lines(env.dataPath(), each).stream())
+                    .toList();
+        }
     }
 
-    /** Returns the AES-GCM engine, or null if it has not been loaded yet. Thread-safe. */
-    @Nullable
-    public AeadEngine engineInUse() {
-        return engine;
+    /** Returns the AES-GCM engine, or null if it has not been loaded yet. */
+    public @Nullable AeadEngine engineInUse() {
+        synchronized (lock) {
+            return engine;
+        }
     }
 
     /**
@@ -126,12 +176,14 @@ public final class NodeEncryption {
      * @throws IllegalArgumentException if the configured engine is not available on this machine
      */
     public AeadEngine engine() {
-        AeadEngine chosen = engine;
-        if (chosen == null) {
-            chosen = choice.load();
-            engine = chosen;
-            LOG.info("node {}: AES-GCM engine: {}", node, chosen.name());
+        synchronized (lock) {
+            AeadEngine chosen = engine;
+            if (chosen == null) {
+                chosen = env.config().aead().load();
+                engine = chosen;
+                LOG.info("node {}: AES-GCM engine: {}", env.name(), chosen.name());
+            }
+            return chosen;
         }
-        return chosen;
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.node.diagnosis.explain;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.network.sockets.FailureCauses;
 import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -12,16 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Names the cause of a failure for the exceptions of an endpoint's sockets. It uses only what this node knows, and never
- * waits, because it runs on event loops and under the lock of the socket stack.
- */
-public record LocalCauses(NodeView node, NetworkSpec network) {
+/** Names the cause of a socket's failure from what this node knows, without asking any other. */
+public record LocalCauses(NodeView node, NetworkSpec network) implements FailureCauses {
     private int vni() {
         return Objects.requireNonNull(network.vni()).value();
     }
 
     /** Returns why a TCP connection between two addresses was refused. */
+    @Override
     public Optional<String> ofRefusal(IpAddress from, IpAddress to, int number) {
         var port = new Port(IpProtocol.TCP, number);
         ServiceState service = ServiceState.at(node, vni(), to).orElse(null);
@@ -47,6 +46,7 @@ public record LocalCauses(NodeView node, NetworkSpec network) {
     }
 
     /** Returns why a TCP connection to an address got no response, if that holds for every node it may have gone to. */
+    @Override
     public Optional<String> ofTimeout(IpAddress to) {
         Stream<String> nodes = ServiceState.at(node, vni(), to)
                 .map(service -> service.service().backends().stream()
@@ -64,6 +64,7 @@ public record LocalCauses(NodeView node, NetworkSpec network) {
     }
 
     /** Returns why a name has no address. */
+    @Override
     public Optional<String> ofMissingName(String host) {
         return ServiceState.behind(node, network, host)
                 .flatMap(ServiceState::whyUnhealthy)

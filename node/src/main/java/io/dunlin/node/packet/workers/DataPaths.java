@@ -22,6 +22,7 @@ import io.dunlin.node.packet.transit.ControlSender;
 import io.dunlin.node.packet.transit.LinkInbox;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
@@ -41,7 +42,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,19 +89,17 @@ public final class DataPaths implements AutoCloseable {
      * @param services the load-balancing state that all workers share
      */
     public static DataPaths start(
-            NodeConfig config,
-            IpAddress address,
-            IpAddress advertisedAddress,
+            NodeEnvironment env,
             PortSearch ports,
-            Platform platform,
             AtomicReference<ForwardingTable> table,
             StandIns standIns,
             ServiceFlows services,
             NodeDns names,
-            ProbeStage.Prober prober,
-            LongSupplier nanoClock,
-            ErrorLog errors)
+            ProbeStage.Prober prober)
             throws IOException {
+        NodeConfig config = env.config();
+        Platform platform = env.platform();
+        IpAddress address = env.dataPath();
         int workers = config.workers() == 0 ? platform.workers() : config.workers();
         var sockets = new ArrayDeque<UdpBatchSocket>(ports.<List<? extends UdpBatchSocket>>bind(
                 each -> platform.openSockets(address, each, workers, config.offloads())));
@@ -121,8 +119,8 @@ public final class DataPaths implements AutoCloseable {
                         services,
                         names,
                         prober,
-                        nanoClock,
-                        errors));
+                        env.nanoClock(),
+                        env.errors()));
                 sockets.removeFirst(); // the data path now owns the socket
             }
         } catch (IOException | RuntimeException e) {
@@ -137,7 +135,7 @@ public final class DataPaths implements AutoCloseable {
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
                 address,
-                address.equals(advertisedAddress) ? "" : ", advertised as " + advertisedAddress + ",",
+                address.equals(env.reachedAt()) ? "" : ", advertised as " + env.reachedAt() + ",",
                 port,
                 port == config.port() ? "" : " (a free port instead of " + config.port() + ")",
                 paths.socketKind(),

@@ -4,6 +4,7 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.packet.capture.Captures;
+import io.dunlin.node.platform.NamespaceInfo;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -30,6 +31,15 @@ public final class Devices {
     /** Returns the packet captures at these devices. */
     public Captures captures() {
         return captures;
+    }
+
+    /** Returns whether an identifier from {@link NamespaceInfo} is that of the node's own network namespace. */
+    public boolean isOwnNamespace(String namespace) throws IOException {
+        return dataPaths
+                .getFirst()
+                .callInNamespace(() -> platform.namespaceInfo(new EndpointSpec.Place.OwnNamespace()))
+                .namespace()
+                .equals(namespace);
     }
 
     /**

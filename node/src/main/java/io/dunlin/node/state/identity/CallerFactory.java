@@ -1,11 +1,12 @@
 package io.dunlin.node.state.identity;
 
 import io.dunlin.node.Caller;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
 
-/** Creates the {@link Caller}s of one network. Their constructor is not public, because it is not part of the API. */
+/** Creates {@link Caller}s. Their constructor is not public, because it is not part of the API. */
 @FunctionalInterface
 public interface CallerFactory {
     /**
@@ -16,6 +17,7 @@ public interface CallerFactory {
     Caller create(
             String endpoint,
             String node,
+            NetworkSpec network,
             List<String> services,
             Map<String, String> labels,
             List<IpAddress> addresses,

@@ -1,5 +1,6 @@
 package io.dunlin.node.state.identity;
 
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -37,8 +38,8 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
     }
 
     /** Registers a network that this node has attached to. The next {@link #publish} adds its known endpoints. */
-    public void opened(Vni vni, GossipedPeers.Addresses addresses, CallerFactory callers) {
-        networks.put(vni, new NetworkIdentities(vni, addresses, callers));
+    public void opened(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
+        networks.put(Objects.requireNonNull(network.vni()), new NetworkIdentities(network, addresses, callers));
     }
 
     /** Unregisters a network that this node is leaving, and removes its identities immediately. */

@@ -2,6 +2,7 @@ package io.dunlin.node.state.identity;
 
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Caller;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Admission.Authority;
 import io.dunlin.node.state.peers.Claim;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
 final class NetworkIdentities {
+    private final NetworkSpec network;
     private final Vni vni;
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
@@ -38,8 +40,9 @@ final class NetworkIdentities {
     private Set<IpAddress> changed = new HashSet<>();
     private Set<String> relabeled = new HashSet<>();
 
-    NetworkIdentities(Vni vni, GossipedPeers.Addresses addresses, CallerFactory callers) {
-        this.vni = vni;
+    NetworkIdentities(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
+        this.network = network;
+        this.vni = Objects.requireNonNull(network.vni());
         this.addresses = addresses;
         this.callers = callers;
     }
@@ -160,7 +163,8 @@ final class NetworkIdentities {
             labels = labels.overriddenBy(labelsByService.getOrDefault(service, LabelSet.EMPTY));
         }
         boolean isGranted = admitted.authority() != Authority.NODE && (isOwn || admitted.isSigned());
-        Caller caller = callers.create(admitted.name(), claim.owner(), services, labels.map(), assignable, isGranted);
+        Caller caller =
+                callers.create(admitted.name(), claim.owner(), network, services, labels.map(), assignable, isGranted);
         boolean isTrusted = caller.isVerified() || !admissions.filtering().requiresVerified();
         return Identity.of(caller, labels, isTrusted, isTrusted && admitted.authority() != Authority.TOKEN);
     }

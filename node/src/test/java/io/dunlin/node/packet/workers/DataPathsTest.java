@@ -19,6 +19,7 @@ import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.services.ServedNetworks;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.linux.Linux;
@@ -26,6 +27,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -77,12 +79,19 @@ class DataPathsTest {
         var services = ServiceTable.empty(config.name());
         var names = new NodeDns(config, () -> ServiceDirectory.of(services), new Random(1), System::nanoTime, errors);
         closers.add(names::close);
-        DataPaths paths = DataPaths.start(
+        var env = new NodeEnvironment(
                 config,
                 address(host),
                 address(host),
-                PortSearch.dataPath(config.name(), PortPolicy.FIXED, PORT, PORT),
+                1500,
                 kind.equals("memory") ? memory : Platform.choose(config),
+                System::nanoTime,
+                System::currentTimeMillis,
+                new SecureRandom(),
+                errors);
+        DataPaths paths = DataPaths.start(
+                env,
+                PortSearch.dataPath(config.name(), PortPolicy.FIXED, PORT, PORT),
                 new AtomicReference<>(ForwardingTable.empty()),
                 new StandIns(),
                 new ServiceFlows(
@@ -90,9 +99,7 @@ class DataPathsTest {
                         new AtomicReference<>(services),
                         new ServedNetworks()),
                 names,
-                ProbeStage.Prober.answering(1),
-                System::nanoTime,
-                errors);
+                ProbeStage.Prober.answering(1));
         closers.add(paths::close);
         paths.paths().setControlListener(new ControlListener() {
             @Override

@@ -1,0 +1,84 @@
+package io.dunlin.node.assembly;
+
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.node.nat.NodeTraversal;
+import io.dunlin.node.network.NodeNetworks;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.runtime.ShutdownSequence;
+import io.dunlin.node.state.identity.Identities;
+import io.dunlin.node.state.multicast.GroupDirectory;
+import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.RowConsumer;
+import io.dunlin.node.state.records.GroupRecord;
+import io.dunlin.node.state.records.PolicyRecord;
+import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.services.KnownServices;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Applies what other nodes announce, each batch as one change. Thread-safe. */
+record GossipUpdates(
+        NodeLock lock,
+        ShutdownSequence shutdown,
+        NodeNetworks networks,
+        NodeTraversal traversal,
+        GroupDirectory groups,
+        @GuardedBy("lock") GossipedPeers peers,
+        @GuardedBy("lock") KnownServices services,
+        @GuardedBy("lock") Identities identities) {
+    void learn(List<ClusterMember.Update> batch) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                if (!shutdown.isClosed()) {
+                    networks.all().forEach(network -> network.policies().learn());
+                    batch.forEach(this::learn);
+                    traversal.publishPeers();
+                    groups.publish(peers::vtepOf);
+                    networks.all().forEach(network -> network.services().adoptOlderDefinitions());
+                    peers.logMembershipChanges();
+                }
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void learn(ClusterMember.Update update) {
+        switch (update) {
+            // ServicePolicies reads its table itself; these updates only wake the node.
+            case ClusterMember.Update.Changed(var change)
+            when change.row().table().equals(PolicyRecord.TABLE) -> {}
+            case ClusterMember.Update.OwnerExpired(var table, var _) when table.equals(PolicyRecord.TABLE) -> {}
+            case ClusterMember.Update.Changed(var change) ->
+                consumerOf(change.row().table()).apply(change);
+            case ClusterMember.Update.OwnerExpired(var table, var owner) ->
+                consumerOf(table).discardRetained(table, owner);
+        }
+    }
+
+    @GuardedBy("lock")
+    private RowConsumer consumerOf(String table) {
+        if (table.equals(GroupRecord.TABLE)) {
+            return groups;
+        }
+        return table.equals(ServiceRecord.TABLE) ? services : peers;
+    }
+
+    /** Applies the allocations of a swarm's managers. */
+    void allocate(Allocations allocations, Supplier<Allocations> latest) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                identities.setAllocations(peers.self(), allocations, latest);
+                services.setEndpointAliases(allocations);
+            }
+        }
+    }
+
+    /** Counts an announcement that contradicts those allocations. */
+    void reject(String owner, String reason) {
+        synchronized (lock) {
+            peers.rejectUnallocated(owner, reason);
+        }
+    }
+}

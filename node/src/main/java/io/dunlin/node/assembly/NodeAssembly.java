@@ -1,0 +1,417 @@
+package io.dunlin.node.assembly;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.lb.FlowTable;
+import io.dunlin.node.GatewayRules;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.PortPolicy;
+import io.dunlin.node.Problem;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.diagnosis.FlowReports;
+import io.dunlin.node.diagnosis.NodeExplainAdapter;
+import io.dunlin.node.diagnosis.NodeProblems;
+import io.dunlin.node.diagnosis.explain.LocalCauses;
+import io.dunlin.node.edge.dns.NodeDns;
+import io.dunlin.node.edge.gateway.NodeGateway;
+import io.dunlin.node.managers.Managers;
+import io.dunlin.node.nat.NodeProbeAdapter;
+import io.dunlin.node.nat.NodeTraversal;
+import io.dunlin.node.nat.PathStatuses;
+import io.dunlin.node.nat.PeerStatuses;
+import io.dunlin.node.nat.probes.PathProber;
+import io.dunlin.node.network.AttachedNetwork;
+import io.dunlin.node.network.LocalEndpoints;
+import io.dunlin.node.network.NetworkEgress;
+import io.dunlin.node.network.NetworkRegistry;
+import io.dunlin.node.network.NodeLostPeersAdapter;
+import io.dunlin.node.network.NodeNetworks;
+import io.dunlin.node.network.PublishedPorts;
+import io.dunlin.node.network.endpoints.IsolatedEndpoints;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.NodeMulticast;
+import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.endpoints.StaticRemotes;
+import io.dunlin.node.network.services.LocalBackends;
+import io.dunlin.node.network.services.LocalServices;
+import io.dunlin.node.network.services.ServiceCatalog;
+import io.dunlin.node.network.services.ServicePolicies;
+import io.dunlin.node.network.sockets.NetworkSockets;
+import io.dunlin.node.network.sockets.NodeSockets;
+import io.dunlin.node.packet.NodeEncryption;
+import io.dunlin.node.packet.NodeRoutes;
+import io.dunlin.node.packet.NodeWarmUp;
+import io.dunlin.node.packet.capture.Captures;
+import io.dunlin.node.packet.flows.RecentFlows;
+import io.dunlin.node.packet.path.ExternalClients;
+import io.dunlin.node.packet.path.ServiceFlows;
+import io.dunlin.node.packet.path.StandIns;
+import io.dunlin.node.packet.policy.Guards;
+import io.dunlin.node.packet.workers.DataPaths;
+import io.dunlin.node.packet.workers.Devices;
+import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.platform.Platform;
+import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.runtime.FacadeSlot;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.runtime.ShutdownSequence;
+import io.dunlin.node.runtime.ShutdownSequence.Component;
+import io.dunlin.node.state.NodeKeyAdapter;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.identity.CallerFactory;
+import io.dunlin.node.state.identity.Identities;
+import io.dunlin.node.state.identity.IdentityTable;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.PeerVteps;
+import io.dunlin.node.state.queries.PeerQueries;
+import io.dunlin.node.state.services.HealthChecks;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.node.state.services.PolicyStore;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.SocketHosts;
+import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the parts of one node in dependency order, and hands each the collaborators that it needs. Only the exported
+ * facades see this class: no part can reach another through it. {@link ShutdownSequence} defines the order in which the
+ * parts stop.
+ */
+public final class NodeAssembly {
+    private static final int MAX_PACKET_SIZE = 65_535;
+
+    /** The source of randomness for keys and other values that must be unpredictable. */
+    private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
+
+    public final NodeEnvironment env;
+    public final NodeLock lock;
+    public final NodeMembership membership;
+    public final BufferBudget bufferBudget;
+    public final StandIns standIns = new StandIns();
+    public final Supplier<IdentityTable> identities;
+    public final DataPaths dataPaths;
+    public final NodeEncryption encryption;
+    public final NodeWarmUp warmUp;
+    public final NodeMulticast multicast;
+    public final IsolatedEndpoints isolated;
+    public final NodeSockets sockets;
+    public final NodeNetworks networks;
+    public final PeerStatuses peerStatuses;
+    public final PathStatuses pathStatuses;
+    public final FlowReports flows;
+    public final NodeExplainAdapter explainer;
+    public final List<Supplier<List<Problem>>> problemSources;
+
+    @GuardedBy("lock")
+    public final GossipedPeers peers;
+
+    @GuardedBy("lock")
+    public final KnownServices services;
+
+    private final ShutdownSequence shutdown;
+    private final PolicyStore policyStore;
+    private final Guards guards;
+    private final Devices devices;
+    private final HostLoops hostLoops;
+    private final NodeCluster cluster;
+
+    @GuardedBy("lock")
+    private final NodeRoutes routes;
+
+    @GuardedBy("lock")
+    private final Identities identityUpdates;
+
+    @GuardedBy("lock")
+    private final ExternalClients clients;
+
+    @GuardedBy("lock")
+    private final NodeDns names;
+
+    @GuardedBy("lock")
+    private final NodeGateway gateway;
+
+    /**
+     * Starts a node. If that fails, the parts that have been started are stopped.
+     *
+     * @param managers the swarm's managers, or null if the nodes coordinate only through gossip
+     */
+    public NodeAssembly(
+            NodeConfig config,
+            NodeOptions options,
+            @Nullable Managers managers,
+            Platform platform,
+            LongSupplier nanoClock,
+            BufferBudget bufferBudget,
+            CallerFactory callers)
+            throws IOException {
+        String name = config.name();
+        this.env = environment(config, options, platform, nanoClock);
+        this.bufferBudget = bufferBudget;
+        this.lock = new NodeLock(name, nanoClock, this::publish);
+        this.shutdown = new ShutdownSequence(name);
+        this.membership = new NodeMembership(name, lock, managers);
+        this.policyStore = loadPolicies(config, options, managers != null);
+        SecureRandom entropy = env.entropy();
+        ErrorLog errors = env.errors();
+        try {
+            // The tables that the workers read.
+            var rejections = new RejectionLog(name);
+            var table = new AtomicReference<>(ForwardingTable.empty());
+            this.identityUpdates = new Identities();
+            this.identities = identityUpdates::snapshot;
+            this.services =
+                    new KnownServices(name, nanoClock, rejections, errors, this::sweepFlows, this::updateHealthChecks);
+            services.watchOwnEndpoints(identityUpdates);
+            this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
+            shutdown.add(Component.NAMES, names::close);
+            var flowTable = new FlowTable(config.maxFlows(), entropy);
+            this.clients = new ExternalClients(entropy.nextLong());
+            this.guards = new Guards(identities, entropy.nextLong());
+            var shared = new ServiceFlows(
+                    flowTable, services.table(), services.served(), clients, services.isolation(), guards);
+
+            // The packet path and the edge.
+            var prober = new PathProber(
+                    name,
+                    env.dataPath(),
+                    config.port(),
+                    this::dataPathPort,
+                    standIns,
+                    entropy,
+                    nanoClock,
+                    env.wallClock(),
+                    errors);
+            shutdown.add(Component.PROBES, prober::stop);
+            PortPolicy policy = config.gossip() == null ? PortPolicy.FIXED : options.ports();
+            var search = PortSearch.dataPath(name, policy, config.port(), NodeConfig.VXLAN_PORT);
+            this.dataPaths = DataPaths.start(env, search, table, standIns, shared, names, prober);
+            shutdown.add(Component.WORKERS, dataPaths::close);
+            var vteps = new PeerVteps(env.dataPath(), env.reachedAt(), config.port(), dataPaths.port(), rejections);
+            if (managers != null) {
+                vteps.identifyByName();
+            }
+            this.peers = new GossipedPeers(name, vteps, rejections, services);
+            this.routes = new NodeRoutes(table, peers, identityUpdates, standIns, dataPaths);
+            var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
+            this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures);
+            this.gateway = new NodeGateway(
+                    gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
+            this.hostLoops = new HostLoops(name, dataPaths, nanoClock, errors);
+            shutdown.add(Component.HOST_SOCKETS, hostLoops::close);
+            this.encryption = new NodeEncryption(env, lock, shutdown, dataPaths, this::hasEncryptedNetwork);
+            this.warmUp = new NodeWarmUp(env, shutdown, dataPaths, hostLoops, guards, encryption);
+
+            // The networks.
+            this.multicast = new NodeMulticast(env, membership, dataPaths, devices, rejections);
+            shutdown.add(Component.GROUPS, multicast::stop);
+            multicast.deleteAbandonedDevices();
+            this.isolated = new IsolatedEndpoints(lock, services.isolation(), names);
+            var hosts = new SocketHosts(nanoClock, entropy, bufferBudget);
+            this.sockets = new NodeSockets(name, hosts, options.drainTimeout());
+            var health = new HealthChecks(lock, HealthChecks.scheduler(name), HealthChecks.probeExecutor(), errors);
+            shutdown.add(Component.HEALTH, health::stop);
+            RecentFlows recent = dataPaths.recentFlows();
+            var registry = new NetworkRegistry(
+                    peers, identityUpdates, services, names, gateway, multicast, routes, captures, recent, callers);
+            this.networks = new NodeNetworks(
+                    name, lock, shutdown, membership, encryption, sockets, multicast, registry, health, this::assemble);
+
+            // NAT traversal and diagnosis.
+            var traversal = new NodeTraversal(
+                    env, lock, options, membership, vteps, dataPaths, prober, encryption, gateway::isOverlay);
+            this.peerStatuses = new PeerStatuses(lock, membership, peers, prober, traversal);
+            this.pathStatuses = new PathStatuses(env, lock, membership, peers, dataPaths, prober, traversal);
+            var queries = new PeerQueries(
+                    name,
+                    (to, message) -> membership.member().ifPresent(member -> member.sendReliably(to, message)),
+                    membership.newAuthenticator(),
+                    entropy,
+                    task -> BlockingThreads.builder().name("dunlin-query-" + name).start(task),
+                    errors);
+            this.flows = new FlowReports(env, membership, networks, peerStatuses, recent, queries);
+            this.explainer = new NodeExplainAdapter(
+                    env,
+                    lock,
+                    membership,
+                    networks,
+                    isolated,
+                    services,
+                    peers,
+                    services.directory()::getAcquire,
+                    identities,
+                    guards,
+                    peerStatuses,
+                    pathStatuses,
+                    queries,
+                    dataPaths,
+                    encryption);
+            queries.handle(PeerQueries.Topic.EXPLAIN, explainer.responder());
+            var problems = new NodeProblems(
+                    env, membership, networks, peerStatuses, pathStatuses, encryption, bufferBudget, dataPaths.port());
+            this.problemSources = List.of(
+                    membership::joinProblems, problems, traversal::problems, multicast::problems, this::storeProblems);
+
+            // The cluster starts last, because its threads use all other parts.
+            var updates = new GossipUpdates(
+                    lock, shutdown, networks, traversal, multicast.directory(), peers, services, identityUpdates);
+            this.cluster = new NodeCluster(
+                    env, membership, shutdown, options.ports(), ENTROPY.get(), traversal, prober, queries, updates);
+            cluster.start(
+                    new NodeLostPeersAdapter(env, lock, membership, peers, networks, sockets, traversal),
+                    new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
+                    new NodeProbeAdapter(env, lock, membership, peers, dataPaths, traversal));
+        } catch (IOException | RuntimeException e) {
+            shutdown.run();
+            throw e;
+        }
+    }
+
+    private static NodeEnvironment environment(
+            NodeConfig config, NodeOptions options, Platform platform, LongSupplier nanoClock) throws IOException {
+        IpAddress dataPath = config.dataPath();
+        IpAddress reachedAt = options.reachedAt(config);
+        if (dataPath == null || reachedAt == null) {
+            throw new IllegalArgumentException("node \"" + config.name()
+                    + "\" has no data-path address: specify the address at which other nodes reach it");
+        }
+        int mtu = config.underlayMtu() != 0
+                ? config.underlayMtu()
+                : Math.min(platform.underlayMtu(dataPath), MAX_PACKET_SIZE); // a loopback interface reports 65,536
+        var errors = new ErrorLog(config.name(), nanoClock);
+        return new NodeEnvironment(
+                config, dataPath, reachedAt, mtu, platform, nanoClock, System::currentTimeMillis, ENTROPY.get(), errors);
+    }
+
+    /** Reads the stored policies. Clusters are distinguished only by their gossip label, and by being a swarm or not. */
+    private static PolicyStore loadPolicies(NodeConfig config, NodeOptions options, boolean isInSwarm)
+            throws IOException {
+        GossipConfig gossip = config.gossip();
+        String cluster = (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label());
+        return PolicyStore.load(options.policyFile().orElse(null), cluster);
+    }
+
+    /** Returns the gateway rules with the node's data-path, gossip and TLS ports blocked. */
+    private static GatewayRules gatewayRules(NodeConfig config, NodeOptions options) {
+        GatewayRules rules = options.gateway().closePort(config.port());
+        GossipConfig gossip = config.gossip();
+        int tlsPort = options.links().tlsListen().map(HostPort::port).orElse(0);
+        if (tlsPort != 0) {
+            rules = rules.closeHostPort(tlsPort); // On other hosts, the port usually belongs to a web server.
+        }
+        return gossip == null ? rules : rules.closePort(gossip.listen().port());
+    }
+
+    /** Creates the parts of one network, from its complete specification. */
+    private AttachedNetwork assemble(NetworkSpec spec) {
+        synchronized (lock) {
+            var state = new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
+            var reservations = new Reservations(lock, membership, state);
+            var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
+            var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
+            var catalog =
+                    new ServiceCatalog(lock, state, services, identityUpdates, services.table(), services.directory());
+            var own = new LocalServices(env, lock, membership, state, policies, services);
+            var backends = new LocalBackends(
+                    env, lock, membership, state, policies, services, clients, names::hasOtherNetworks);
+            var egress =
+                    new NetworkEgress(env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget);
+            var causes = new LocalCauses(explainer, spec);
+            var stacks = new NetworkSockets(sockets.hosts(), state, catalog, remotes, isolated, causes);
+            var endpoints = new LocalEndpoints(
+                    env,
+                    lock,
+                    membership,
+                    state,
+                    reservations,
+                    egress,
+                    devices,
+                    multicast,
+                    isolated,
+                    backends,
+                    policies,
+                    stacks,
+                    sockets,
+                    clients,
+                    names,
+                    services,
+                    routes);
+            var ports = new PublishedPorts(
+                    env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
+            return new AttachedNetwork(
+                    state, endpoints, reservations, remotes, catalog, own, backends, policies, ports, new FacadeSlot());
+        }
+    }
+
+    /** Publishes a change. The services come last, because their watchers may call back into the node. */
+    private void publish() {
+        synchronized (lock) {
+            routes.publish();
+            services.publishAndNotify();
+        }
+    }
+
+    /**
+     * Returns whether this node or a peer listens on this free port, for gossip or for the data path. Like the configured
+     * ports, it is closed to egress.
+     */
+    public boolean isFreePortInUse(int port) {
+        return PortSearch.isInFreeRange(port)
+                && (port == dataPaths.port() || standIns.hasPort(port) || membership.isMemberPort(port));
+    }
+
+    private List<Problem> storeProblems() {
+        return policyStore.failure().stream()
+                .map(detail -> new Problem(Problem.ERROR, "policy file", detail))
+                .toList();
+    }
+
+    // The next four methods let a part call another that is created after it.
+
+    private void sweepFlows() {
+        dataPaths.sweep();
+    }
+
+    private int dataPathPort() {
+        return dataPaths.port();
+    }
+
+    private void updateHealthChecks() {
+        networks.updateHealthChecks();
+    }
+
+    private boolean hasEncryptedNetwork() {
+        return networks.all().stream()
+                .anyMatch(network -> network.state().spec().isEncrypted());
+    }
+
+    /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */
+    public void close() throws IOException {
+        sockets.shutDown(networks.endpoints());
+        cluster.stop();
+        policyStore.close();
+        synchronized (lock) {
+            if (shutdown.isClosed()) {
+                return;
+            }
+            shutdown.markClosed();
+            try {
+                networks.closeAll();
+            } finally {
+                shutdown.run();
+            }
+        }
+    }
+}

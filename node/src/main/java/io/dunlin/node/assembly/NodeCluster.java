@@ -1,0 +1,262 @@
+package io.dunlin.node.assembly;
+
+import io.dunlin.gossip.Gossip;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.PortPolicy;
+import io.dunlin.node.background.Agent;
+import io.dunlin.node.managers.CheckedGossip;
+import io.dunlin.node.managers.Managers;
+import io.dunlin.node.nat.NodeTraversal;
+import io.dunlin.node.nat.probes.PathProber;
+import io.dunlin.node.platform.PortSearch;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.ShutdownSequence;
+import io.dunlin.node.runtime.ShutdownSequence.Component;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.addresses.AddressCluster;
+import io.dunlin.node.state.addresses.GossipedAddresses;
+import io.dunlin.node.state.addresses.MemberAddresses;
+import io.dunlin.node.state.keys.ClusterKeys;
+import io.dunlin.node.state.keys.KeyWarmUp;
+import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.peers.LostPeers;
+import io.dunlin.node.state.peers.NameProbe;
+import io.dunlin.node.state.peers.OpenGossip;
+import io.dunlin.node.state.queries.PeerQueries;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.NodeRecordSigner;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and stops the cluster components of a node: gossip, address allocation, key rotation, data-path probes and
+ * NAT traversal. Each runs on its own thread. Thread-safe.
+ */
+final class NodeCluster {
+    private static final PrintableLog LOG = PrintableLog.of(NodeCluster.class);
+
+    private final NodeEnvironment env;
+    private final NodeMembership membership;
+    private final ShutdownSequence shutdown;
+    private final PortPolicy ports;
+    private final SecureRandom entropy;
+    private final NodeTraversal traversal;
+    private final PathProber prober;
+    private final PeerQueries queries;
+    private final GossipUpdates updates;
+    private final @Nullable Managers managers;
+    private final Agent<List<ClusterMember.Update>> lostPeersThread;
+
+    /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
+    private volatile @Nullable GossipedAddresses addresses;
+
+    NodeCluster(
+            NodeEnvironment env,
+            NodeMembership membership,
+            ShutdownSequence shutdown,
+            PortPolicy ports,
+            SecureRandom entropy,
+            NodeTraversal traversal,
+            PathProber prober,
+            PeerQueries queries,
+            GossipUpdates updates) {
+        this.env = env;
+        this.membership = membership;
+        this.shutdown = shutdown;
+        this.ports = ports;
+        this.entropy = entropy;
+        this.traversal = traversal;
+        this.prober = prober;
+        this.queries = queries;
+        this.updates = updates;
+        this.managers = membership.managers().orElse(null);
+        this.lostPeersThread = new Agent<>(
+                "lost peers", Agent.thread("dunlin-lost-peers-" + env.name()), _ -> {}, () -> {}, env.errors());
+    }
+
+    void start(LostPeers.Node forLostPeers, ClusterKeys.Node forKeys, PathProber.Node forProbes) throws IOException {
+        NodeConfig config = env.config();
+        prober.watch(
+                () -> env.platform().underlayMtu(env.dataPath()),
+                vtep -> env.platform().pathMtu(env.dataPath(), vtep),
+                env.underlayMtu());
+        GossipConfig gossip = config.gossip();
+        if (gossip == null) {
+            startAddresses(config, AddressCluster.STANDALONE);
+            return;
+        }
+        shutdown.add(Component.KEY_WARM_UP, KeyWarmUp.start(config, entropy));
+        shutdown.add(Component.LOST_PEERS, lostPeersThread::stop);
+        shutdown.add(Component.PATHS, traversal::stop);
+        var lostPeers = new LostPeers(env.name(), forLostPeers, env.nanoClock(), lostPeersThread::schedule);
+        RoutingOptions routing = traversal.start(gossip);
+        NodeRecord self = traversal.record();
+        GossipConfig withListenAddress = withListenAddress(gossip);
+        ClusterMember member = ClusterMember.start(
+                (complete, listener) -> startGossip(complete, listener, routing),
+                withListenAddress,
+                self,
+                new NodeRecordSigner(membership.newAuthenticator()),
+                withAllocationCheck(this::learn).andThen(lostPeers::learn),
+                this::onMessage);
+        shutdown.add(Component.GOSSIP, member::close);
+        membership.setMember(member);
+        traversal.onMemberStarted(member, self);
+        OpenGossip.risk(member.config()).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
+        startAddresses(config, new MemberAddresses(member));
+        if (member.isEncrypted()) {
+            startKeys(config, forKeys);
+        }
+        prober.start(forProbes, gossip.profile().probeInterval());
+    }
+
+    /** Starts gossip on the first port that the policy allows and that is not in use. */
+    private Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing)
+            throws IOException {
+        HostPort listen = config.listen();
+        HostPort advertise = config.advertise();
+        boolean isFixed = listen.port() == 0 || advertise != null && advertise.port() != 0;
+        PortPolicy policy = isFixed ? PortPolicy.FIXED : ports;
+        Gossip gossip = PortSearch.gossip(config.name(), policy, listen.port(), GossipConfig.DEFAULT_PORT)
+                .bind(port ->
+                        startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener, routing));
+        if (!gossip.config().listen().equals(listen)) {
+            LOG.info(
+                    "node {}: gossip on {} (a free port instead of {})",
+                    config.name(),
+                    gossip.config().listen(),
+                    listen.port());
+        }
+        traversal.onGossipStarted(gossip);
+        return gossip;
+    }
+
+    /** Starts gossip on the configured port. If that port belongs to a node with the same name, the search must end. */
+    private Gossip startOnce(GossipConfig config, GossipListener listener, RoutingOptions routing) throws IOException {
+        try {
+            return env.platform().startGossip(config, listener, routing);
+        } catch (BindException e) {
+            if (NameProbe.isRunning(config, entropy)) {
+                throw new IOException(
+                        "a node named \"" + config.name() + "\" is already running on " + config.listen()
+                                + ": stop it, or give this node another name",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Wraps the gossip update callback with an allocation check. In a swarm, only announcements that match the
+     * managers' address allocations reach the callback.
+     */
+    private Consumer<List<ClusterMember.Update>> withAllocationCheck(Consumer<List<ClusterMember.Update>> onUpdates) {
+        if (managers == null) {
+            return onUpdates;
+        }
+        CheckedGossip withAllocationCheck = CheckedGossip.start(
+                env.name(),
+                managers,
+                onUpdates,
+                allocations -> updates.allocate(allocations, managers::allocations),
+                updates::reject,
+                env.nanoClock(),
+                env.errors());
+        shutdown.add(Component.ALLOCATION_CHECK, withAllocationCheck::stop);
+        return withAllocationCheck::learn;
+    }
+
+    /**
+     * Returns the effective gossip configuration. If gossip would listen on a wildcard address and has no advertised
+     * address, it listens on the data-path address instead.
+     */
+    private GossipConfig withListenAddress(GossipConfig gossip) {
+        HostPort listen = gossip.listen();
+        InetAddress address = listen.address().getAddress(); // null for a host name
+        boolean isWildcard = address != null && address.isAnyLocalAddress();
+        return isWildcard && gossip.advertise() == null
+                ? gossip.listen(new HostPort(env.dataPath().toString(), listen.port()).toString())
+                : gossip;
+    }
+
+    private void startAddresses(NodeConfig config, AddressCluster others) throws IOException {
+        if (managers != null) {
+            shutdown.add(Component.ADDRESSES, managers::stop);
+            membership.setAddresses(managers.addresses(env.dataPath(), others, env.nanoClock()));
+            return;
+        }
+        GossipedAddresses started = GossipedAddresses.start(
+                config, env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
+        shutdown.add(Component.ADDRESSES, started::stop);
+        membership.setAddresses(started);
+        addresses = started;
+    }
+
+    private void startKeys(NodeConfig config, ClusterKeys.Node node) throws IOException {
+        var started = new ClusterKeys(
+                config.name(),
+                config.keys(),
+                node,
+                env.nanoClock(),
+                env.wallClock(),
+                entropy,
+                env.errors(),
+                ClusterKeys.thread(config.name()));
+        shutdown.add(Component.KEY_ROTATION, started::stop);
+        shutdown.add(Component.KEYS, started::wipe);
+        started.start();
+        membership.setKeys(started);
+        if (managers != null) {
+            managers.onKeyRotationRequested(started::rotate);
+        }
+    }
+
+    private void learn(List<ClusterMember.Update> batch) {
+        updates.learn(batch);
+        for (ClusterMember.Update update : batch) {
+            if (update instanceof ClusterMember.Update.Changed(var change)
+                    && change.row().table().equals(NodeRecord.TABLE)) {
+                membership.onNodesChanged();
+                return;
+            }
+        }
+    }
+
+    private void onMessage(Bytes message) {
+        queries.onMessage(message);
+        membership.keys().ifPresent(keys -> keys.onMessage(message));
+        GossipedAddresses allocator = addresses;
+        if (allocator != null) {
+            allocator.onMessage(message);
+        }
+    }
+
+    /**
+     * Stops the background threads. They may be waiting for the node's lock, so the caller must not hold that lock.
+     * Idempotent.
+     */
+    void stop() {
+        prober.stop();
+        lostPeersThread.stop();
+        traversal.stop();
+        membership.keys().ifPresent(ClusterKeys::stop);
+        GossipedAddresses allocator = addresses;
+        if (allocator != null) {
+            allocator.stop();
+        }
+        if (managers != null) {
+            managers.stop();
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.dunlin.node.diagnosis;
+
+import io.dunlin.lb.Backend;
+import io.dunlin.node.KeysStatus;
+import io.dunlin.node.PeerPath;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.node.Problem;
+import io.dunlin.node.Reachability;
+import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.nat.PathStatuses;
+import io.dunlin.node.nat.PeerStatuses;
+import io.dunlin.node.network.AttachedNetwork;
+import io.dunlin.node.network.NodeNetworks;
+import io.dunlin.node.packet.NodeEncryption;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.keys.ClusterKeys;
+import io.dunlin.tcp.BufferBudget;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reports the health problems that a node can detect locally, whether or not it belongs to a swarm. */
+public record NodeProblems(
+        NodeEnvironment env,
+        NodeMembership membership,
+        NodeNetworks networks,
+        PeerStatuses peers,
+        PathStatuses paths,
+        NodeEncryption encryption,
+        BufferBudget buffers,
+        int dataPathPort)
+        implements Supplier<List<Problem>> {
+    /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
+    private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
+
+    @Override
+    public List<Problem> get() {
+        var problems = new ArrayList<Problem>();
+        boolean isOutboundOnly = paths.reachability().state() == Reachability.State.OUTBOUND_ONLY;
+        peers.all().stream()
+                .filter(peer -> !isRemoved(peer.name()))
+                .forEach(peer -> ofPeer(peer, isOutboundOnly).ifPresent(problems::add));
+        if (isOutboundOnly) {
+            problems.addAll(ofStaticRemotes("cannot reach this node, which is behind NAT or a firewall: static remotes"
+                    + " need a node that can be dialed, so open this node's ports and restart it"));
+        } else if (dataPathPort != env.config().port()) {
+            problems.addAll(ofFreePort());
+        }
+        for (AttachedNetwork network : networks.snapshot()) {
+            problems.addAll(network.policies().problems());
+            network.catalog()
+                    .all()
+                    .forEach(service -> ofService(network, service).ifPresent(problems::add));
+        }
+        List<String> awaited = membership.waitsFor(encryption::isNeeded);
+        if (!awaited.isEmpty()) {
+            problems.add(
+                    new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
+        }
+        membership.keys().map(ClusterKeys::status).flatMap(this::ofKeys).ifPresent(problems::add);
+        if (buffers.isFull()) {
+            problems.add(new Problem(
+                    Problem.ERROR,
+                    "TCP memory",
+                    "all " + (buffers.limit() >> 20)
+                            + " MB are in use, so new connections are refused: give the JVM a larger heap (-Xmx)"));
+        }
+        env.errors().current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
+        return problems;
+    }
+
+    /** Gossip keeps listing a node that the swarm has removed as failed for an hour. */
+    private boolean isRemoved(String name) {
+        return membership.managers().filter(swarm -> swarm.isRemoved(name)).isPresent();
+    }
+
+    private Optional<Problem> ofPeer(PeerStatus peer, boolean isOutboundOnly) {
+        String subject = "node " + peer.name();
+        if (peer.state() == PeerStatus.State.FAILED) {
+            return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
+        }
+        if (peer.path().state() != PeerPath.State.BLOCKED) {
+            PeerPath direct = paths.direct(peer.name());
+            if (direct == null || direct.state() != PeerPath.State.BLOCKED) {
+                return Optional.empty();
+            }
+            int port = peers.freePort(peer.name()).orElse(env.config().port());
+            return Optional.of(new Problem(
+                    Problem.NODE,
+                    subject,
+                    "the direct path to UDP port " + port + " is blocked, so workload traffic takes a slower one:"
+                            + " check the firewalls on and between the two hosts"));
+        }
+        boolean isPeerOutboundOnly = peers.isOutboundOnly(peer.name());
+        String detail = isPeerOutboundOnly || isOutboundOnly
+                ? "no path for workload traffic: " + (isPeerOutboundOnly ? "that" : "this")
+                        + " node is behind NAT or a firewall, and no member that both nodes reach relays for them"
+                : "gossip gets through, but workload traffic does not: check the UDP port of the data path";
+        return Optional.of(new Problem(Problem.NODE, subject, detail));
+    }
+
+    /** Returns the peers that cannot reach this node because its data path listens on a free port. */
+    private List<Problem> ofFreePort() {
+        String cause = "cannot reach this node, whose data path is on port " + dataPathPort + " instead of "
+                + env.config().port() + ": ";
+        Stream<Problem> members = peers.outdated().stream()
+                .map(name -> new Problem(
+                        Problem.NODE, "node " + name, cause + "upgrade that node, or give this node its own address"));
+        List<Problem> remotes =
+                ofStaticRemotes(cause + "static remotes do not learn ports, so give this node its own address");
+        return Stream.concat(members, remotes.stream()).toList();
+    }
+
+    /** Returns one problem with the given detail for each VTEP of a static remote. */
+    private List<Problem> ofStaticRemotes(String detail) {
+        return networks.snapshot().stream()
+                .flatMap(network -> network.remotes().all().stream())
+                .map(remote -> "VTEP " + remote.spec().vtep())
+                .distinct()
+                .map(vtep -> new Problem(Problem.NODE, vtep, detail))
+                .toList();
+    }
+
+    private static Optional<Problem> ofService(AttachedNetwork network, ServiceStatus service) {
+        var readiness = network.catalog().readiness(service.spec().name());
+        long unhealthy = service.backends().stream()
+                .filter(backend -> backend.state() == Backend.State.UNHEALTHY)
+                .filter(backend -> !readiness.apply(backend).isStarting())
+                .count();
+        boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
+        boolean isStarting = service.backends().stream()
+                .anyMatch(backend -> readiness.apply(backend).isStarting());
+        if (unhealthy == 0 && (isServing || isStarting || service.backends().isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                Problem.SERVICE,
+                "service " + network.state().name() + "/" + service.spec().name(),
+                isServing
+                        ? unhealthy + " of " + service.backends().size() + " backends are unhealthy"
+                        : "no backend is healthy"));
+    }
+
+    private Optional<Problem> ofKeys(KeysStatus keys) {
+        if (keys.epoch() == 0 || keys.waitingFor().isEmpty()) {
+            return Optional.empty();
+        }
+        Instant began = keys.due().minus(env.config().keys().rotation().interval());
+        if (began.plus(ROTATION_OVERDUE).isAfter(env.now())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(Problem.WAITING, "key rotation", "waiting for " + String.join(", ", keys.waitingFor())));
+    }
+}

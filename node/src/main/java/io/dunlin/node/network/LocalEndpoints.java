@@ -1,0 +1,310 @@
+package io.dunlin.node.network;
+
+import io.dunlin.node.CaptureOptions;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.background.RareEvents;
+import io.dunlin.node.edge.dns.NodeDns;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.EndpointGroups;
+import io.dunlin.node.network.endpoints.EndpointRequest;
+import io.dunlin.node.network.endpoints.IdentityHash;
+import io.dunlin.node.network.endpoints.IsolatedEndpoints;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.NodeMulticast;
+import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.services.LocalBackends;
+import io.dunlin.node.network.services.ServicePolicies;
+import io.dunlin.node.network.sockets.NetworkSockets;
+import io.dunlin.node.network.sockets.NodeSockets;
+import io.dunlin.node.packet.NodeRoutes;
+import io.dunlin.node.packet.capture.CaptureReader;
+import io.dunlin.node.packet.path.ExternalClients;
+import io.dunlin.node.packet.workers.Devices;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Attaches and detaches the endpoints of one network on this node. Thread-safe. An endpoint is attached in these steps,
+ * and a failure undoes the earlier ones:
+ *
+ * <ol>
+ *   <li>Its addresses are allocated, or taken from its reservation. This may wait for the network's owner.
+ *   <li>{@link NetworkEgress} admits it to the gateway, and chooses its default routes.
+ *   <li>Its device is created and handed to the workers.
+ *   <li>In one change under the node's lock, it gets its DNS name, isolation, access rules and groups, and is
+ *       announced. Its routes are published when that change ends, so no packet reaches it unguarded.
+ * </ol>
+ */
+public final class LocalEndpoints {
+    private final NodeEnvironment env;
+    private final NodeLock lock;
+    private final NodeMembership membership;
+    private final NetworkState network;
+    private final Reservations reservations;
+    private final NetworkEgress egress;
+    private final Devices devices;
+    private final NodeMulticast multicast;
+    private final IsolatedEndpoints isolated;
+    private final LocalBackends backends;
+    private final ServicePolicies policies;
+    private final NetworkSockets stacks;
+    private final NodeSockets sockets;
+
+    @GuardedBy("lock")
+    private final ExternalClients clients;
+
+    @GuardedBy("lock")
+    private final NodeDns names;
+
+    @GuardedBy("lock")
+    private final KnownServices services;
+
+    @GuardedBy("lock")
+    private final NodeRoutes routes;
+
+    @GuardedBy("lock")
+    private final Set<String> attaching = new HashSet<>();
+
+    /** The accumulated traffic counters of endpoints that have been detached. */
+    @GuardedBy("lock")
+    private Traffic detachedTraffic = Traffic.NONE;
+
+    public LocalEndpoints(
+            NodeEnvironment env,
+            NodeLock lock,
+            NodeMembership membership,
+            NetworkState network,
+            Reservations reservations,
+            NetworkEgress egress,
+            Devices devices,
+            NodeMulticast multicast,
+            IsolatedEndpoints isolated,
+            LocalBackends backends,
+            ServicePolicies policies,
+            NetworkSockets stacks,
+            NodeSockets sockets,
+            ExternalClients clients,
+            NodeDns names,
+            KnownServices services,
+            NodeRoutes routes) {
+        this.env = env;
+        this.lock = lock;
+        this.membership = membership;
+        this.network = network;
+        this.reservations = reservations;
+        this.egress = egress;
+        this.devices = devices;
+        this.multicast = multicast;
+        this.isolated = isolated;
+        this.backends = backends;
+        this.policies = policies;
+        this.stacks = stacks;
+        this.sockets = sockets;
+        this.clients = clients;
+        this.names = names;
+        this.services = services;
+        this.routes = routes;
+    }
+
+    public Attachment attach(EndpointRequest request) throws IOException {
+        EndpointSpec endpoint = request.spec();
+        EndpointOptions options = request.options();
+        String service = endpoint.service();
+        membership.addresses().checkScope(service == null ? List.of() : List.of(service), options.labels());
+        synchronized (lock) {
+            network.requireFree(endpoint.name(), endpoint.addresses());
+            if (!attaching.add(endpoint.name())) {
+                throw new IllegalStateException("network \"" + network.name() + "\": endpoint \"" + endpoint.name()
+                        + "\" is already being attached");
+            }
+        }
+        try {
+            if (options.reservation().isPresent()) {
+                String reservation = options.reservation().get();
+                List<IpAddress> reserved = reservations.reserveAddresses(reservation, endpoint.addresses());
+                return attachAllocated(request.withAddresses(reserved));
+            }
+            AddressAuthority addresses = membership.addresses();
+            List<IpAddress> allocated = addresses.attach(network.name(), endpoint.name(), endpoint.addresses());
+            try {
+                return attachAllocated(request.withAddresses(allocated));
+            } catch (IOException | RuntimeException e) {
+                addresses.detach(network.name(), endpoint.name());
+                throw e;
+            }
+        } finally {
+            synchronized (lock) {
+                attaching.remove(endpoint.name());
+            }
+        }
+    }
+
+    private Attachment attachAllocated(EndpointRequest request) throws IOException {
+        EndpointSpec routed = egress.setUp(request.spec(), request.options());
+        try {
+            return attachRouted(request.with(routed));
+        } catch (IOException | RuntimeException e) {
+            egress.remove(routed);
+            throw e;
+        }
+    }
+
+    private Attachment attachRouted(EndpointRequest request) throws IOException {
+        EndpointSpec endpoint = request.spec();
+        EndpointOptions options = request.options();
+        // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
+        PacketDevice device = devices.open(network.spec(), endpoint, options, network.mtu());
+        try {
+            if (request.outlivesNode()) {
+                multicast.persist(network, endpoint, options, device);
+            }
+            return register(request, device, multicast.addRoutes(network, endpoint, options));
+        } catch (IOException | RuntimeException e) {
+            devices.release(device);
+            throw e;
+        }
+    }
+
+    private Attachment register(EndpointRequest request, PacketDevice device, boolean hasMulticastRoutes) {
+        EndpointSpec endpoint = request.spec();
+        EndpointOptions options = request.options();
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                network.requireFree(endpoint.name(), endpoint.addresses());
+                var record = new EndpointRecord(
+                        network.vni(),
+                        membership.member().isEmpty() ? 0 : IdentityHash.macOf(endpoint, options),
+                        endpoint.addresses(),
+                        ServiceRole.of(endpoint),
+                        List.of(),
+                        options.reservation().orElse(""),
+                        options.labels(),
+                        request.isForSockets() && device instanceof MemoryDevice);
+                EndpointGroups groups = multicast.groupsOf(network, endpoint, device);
+                var attached = new Attachment(
+                        lock,
+                        env.platform(),
+                        network,
+                        request,
+                        device,
+                        record,
+                        groups,
+                        hasMulticastRoutes,
+                        memory -> stacks.open(endpoint, options, memory, groups),
+                        backends::onHealthChanged);
+                network.add(attached);
+                List<IpAddress> addresses = endpoint.addresses();
+                network.assign(endpoint.name(), addresses, address -> new Route.Local(device, record.macOf(address)));
+                String service = endpoint.service();
+                if (service != null) {
+                    clients.serve(network.vni(), List.of(service), addresses, network.spec().subnets());
+                }
+                List<IpAddress> gateways = network.plan().gatewaysOf(endpoint);
+                names.attached(network.vni(), network.spec(), endpoint, options.isAnsweredAnywhere(), gateways);
+                isolated.attached(network, attached);
+                backends.attached(attached); // adds the expected services to the record, and guards the endpoint
+                multicast.attached(attached);
+                membership.member().ifPresent(member -> member.announce(endpoint.name(), attached.record()));
+                services.attached(env.name(), endpoint.name(), attached.record());
+                RareEvents.endpoint(env.name(), network.name(), endpoint.name(), "attached");
+                return attached;
+            }
+        }
+    }
+
+    /** Drains the endpoint's sockets, and then detaches it. Idempotent. */
+    public void close(Attachment endpoint) throws IOException {
+        endpoint.stopRestoringRoutes();
+        sockets.shutDown(List.of(endpoint));
+        detach(endpoint);
+    }
+
+    void detach(Attachment endpoint) throws IOException {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                String name = endpoint.name();
+                if (!network.remove(endpoint)) {
+                    return;
+                }
+                RareEvents.endpoint(env.name(), network.name(), name, "detached");
+                membership.member().ifPresent(member -> member.withdraw(network.vni(), name));
+                multicast.detached(endpoint);
+                names.detached(network.vni(), network.spec(), endpoint.spec());
+                services.detached(env.name(), name, endpoint.record());
+                // Publish the backend's removal before removing its routes, so that no new flow is sent to an
+                // unreachable backend.
+                services.publishPending();
+                network.release(name, endpoint.spec().addresses());
+                clients.remove(network.vni(), endpoint.device(), endpoint.spec().addresses());
+                // publish before releasing the device, because workers use the device until its routes are removed
+                routes.publish();
+                try {
+                    egress.remove(endpoint.spec());
+                } finally {
+                    release(endpoint);
+                }
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void release(Attachment endpoint) throws IOException {
+        try {
+            devices.release(endpoint.device());
+        } finally {
+            isolated.detached(network, endpoint);
+            policies.detached(endpoint);
+            detachedTraffic = detachedTraffic.plus(endpoint.traffic());
+            endpoint.cleanUp();
+            if (endpoint.options().reservation().isEmpty()) {
+                membership.addresses().detach(network.name(), endpoint.name());
+            }
+        }
+    }
+
+    /** Lets an endpoint send with the addresses of external clients, and routes their replies to it. */
+    public void setIngress(Attachment endpoint) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                long mac = endpoint.record().macOf(endpoint.spec().addresses().getFirst());
+                clients.setIngress(network.vni(), new Route.Local(endpoint.device(), mac));
+            }
+        }
+    }
+
+    public Traffic traffic() {
+        synchronized (lock) {
+            return network.endpoints().stream().map(Attachment::traffic).reduce(detachedTraffic, Traffic::plus);
+        }
+    }
+
+    public CaptureReader capture(CaptureOptions options) {
+        synchronized (lock) {
+            network.requireOpen();
+            String origin = "network \"" + network.name() + "\" on node \"" + env.name() + "\"";
+            return devices.captures().start(network.vni().value(), origin, options);
+        }
+    }
+
+    public void useOwnDnsServers(String endpoint, boolean hasOwnServers) {
+        synchronized (lock) {
+            names.setOwnServers(network.spec(), endpoint, hasOwnServers);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.dunlin.node.network;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.edge.gateway.DefaultRoutes;
+import io.dunlin.node.edge.gateway.NetworkGateway;
+import io.dunlin.node.edge.gateway.NodeGateway;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.packet.NodeRoutes;
+import io.dunlin.node.packet.workers.Devices;
+import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.platform.NamespaceInfo;
+import io.dunlin.node.platform.Platform;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Manages the egress gateway of one network on one node. The gateway exists as long as a local endpoint uses it. */
+public final class NetworkEgress {
+    /** The unspecified addresses, which represent the default route in the forwarding table. */
+    private static final List<IpAddress> UNSPECIFIED_ADDRESSES =
+            List.of(IpAddress.parse("0.0.0.0"), IpAddress.parse("::"));
+
+    private final Platform platform;
+    private final NodeLock lock;
+    private final NetworkState network;
+    private final Devices devices;
+    private final HostLoops hostLoops;
+    private final BufferBudget bufferBudget;
+
+    @GuardedBy("lock")
+    private final NodeGateway gateways;
+
+    @GuardedBy("lock")
+    private final NodeRoutes routes;
+
+    @GuardedBy("lock")
+    private final Set<String> egressEndpoints = new HashSet<>();
+
+    @GuardedBy("lock")
+    private @Nullable NetworkGateway gateway;
+
+    public NetworkEgress(
+            Platform platform,
+            NodeLock lock,
+            NetworkState network,
+            NodeGateway gateways,
+            NodeRoutes routes,
+            Devices devices,
+            HostLoops hostLoops,
+            BufferBudget bufferBudget) {
+        this.platform = platform;
+        this.lock = lock;
+        this.network = network;
+        this.gateways = gateways;
+        this.routes = routes;
+        this.devices = devices;
+        this.hostLoops = hostLoops;
+        this.bufferBudget = bufferBudget;
+    }
+
+    /**
+     * Sets up egress for an endpoint that is about to be attached.
+     *
+     * @param endpoint the endpoint specification, with its addresses already allocated
+     * @return the specification with the required default routes added
+     * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
+     */
+    EndpointSpec setUp(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        if (!options.hasGateway()) {
+            return options.isAnsweredAnywhere() ? withDnsRoutes(endpoint, options) : endpoint;
+        }
+        String subject = "endpoint \"" + endpoint.name() + "\"";
+        if (network.spec().isInternal()) {
+            throw new IllegalArgumentException(
+                    subject + ": network \"" + network.name() + "\" is internal and has no gateway");
+        }
+        if (options.looseDevice().isPresent()) { // the container engine that takes over the device also adds the routes
+            open(endpoint);
+            return endpoint;
+        }
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
+        if (namespaceInfo.equals(NamespaceInfo.NONE)) { // there is no routing table to configure
+            open(endpoint);
+            return endpoint;
+        }
+        if (devices.isOwnNamespace(namespaceInfo.namespace())) {
+            if (options.yieldsToRoutes()) {
+                return endpoint; // the workload uses the node's own default route
+            }
+            throw new IllegalArgumentException(
+                    subject
+                            + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
+        }
+        if (namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route()) {
+            // The route may lead to the device of another network, which an earlier node has left and none may resume.
+            namespaceInfo = platform.deleteAbandonedDefaultRoutes(endpoint);
+        }
+        open(endpoint);
+        return withDefaultRoutes(endpoint, options.yieldsToRoutes(), namespaceInfo);
+    }
+
+    /** Adds a default route, if the workload has none, so that its DNS queries to any server reach the node. */
+    private EndpointSpec withDnsRoutes(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        if (options.looseDevice().isPresent()) {
+            return endpoint;
+        }
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
+        boolean isUnmanaged = namespaceInfo.equals(NamespaceInfo.NONE)
+                || devices.isOwnNamespace(namespaceInfo.namespace());
+        return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
+    }
+
+    /** Disregards the routes of a device that an earlier node has left, because that device may be replaced. */
+    private NamespaceInfo namespaceOf(EndpointSpec endpoint) throws IOException {
+        return platform.namespaceInfo(endpoint.place(), endpoint.device());
+    }
+
+    private static EndpointSpec withDefaultRoutes(EndpointSpec endpoint, boolean yields, NamespaceInfo namespaceInfo) {
+        EndpointSpec result = endpoint;
+        for (Cidr route :
+                DefaultRoutes.missing(endpoint, yields, namespaceInfo.hasIpv4Route(), namespaceInfo.hasIpv6Route())) {
+            result = result.route(route.toString());
+        }
+        return result;
+    }
+
+    private void open(EndpointSpec endpoint) throws IOException {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                network.requireOpen();
+                NetworkGateway current = gateway == null ? open() : gateway;
+                gateway = current;
+                egressEndpoints.add(endpoint.name());
+                current.admit(endpoint.addresses());
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private NetworkGateway open() throws IOException {
+        NetworkGateway opened = gateways.open(network.name(), network.mtu(), hostLoops.hostSockets(), bufferBudget);
+        try {
+            devices.serve(opened.device(), opened.device().name(), network.vni().value());
+        } catch (IOException | RuntimeException e) {
+            opened.device().close();
+            throw e;
+        }
+        for (IpAddress any : UNSPECIFIED_ADDRESSES) {
+            var route = new Route.Local(opened.device(), MacAddress.ofEndpoint(any.low()));
+            routes.edit(table -> table.putRoute(network.vni(), any, route));
+        }
+        return opened;
+    }
+
+    /** Closes an endpoint's egress flows after the endpoint was detached or failed to attach. */
+    void remove(EndpointSpec endpoint) throws IOException {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                NetworkGateway current = gateway;
+                if (current == null || !egressEndpoints.remove(endpoint.name())) {
+                    return;
+                }
+                current.remove(endpoint.addresses());
+                if (egressEndpoints.isEmpty()) {
+                    gateway = null;
+                    for (IpAddress any : UNSPECIFIED_ADDRESSES) {
+                        routes.edit(table -> table.removeRoute(network.vni(), any));
+                    }
+                    // Publish before releasing the device, because workers reach it through these routes.
+                    routes.publish();
+                    devices.release(current.device());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.dunlin.node.network;
+
+import io.dunlin.gossip.Member;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.nat.NodeTraversal;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.sockets.NodeSockets;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.LostPeers;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Adapts a node to {@link LostPeers}: exposes its members, endpoints and socket stacks. Thread-safe. */
+public record NodeLostPeersAdapter(
+        NodeEnvironment env,
+        NodeLock lock,
+        NodeMembership membership,
+        @GuardedBy("lock") GossipedPeers peers,
+        NodeNetworks networks,
+        NodeSockets sockets,
+        NodeTraversal traversal)
+        implements LostPeers.Node {
+    private static final PrintableLog LOG = PrintableLog.of(NodeLostPeersAdapter.class);
+
+    @Override
+    public Optional<Member> member(String name) {
+        return membership.member().flatMap(self -> self.member(name));
+    }
+
+    /** A refusal means nothing to an outbound-only node, because it may come from its own network's firewall. */
+    @Override
+    public boolean canDial(Member member) {
+        return !traversal.isOutboundOnly()
+                && !StandInAddress.is(
+                        IpAddress.of(member.address().getAddress()).high());
+    }
+
+    @Override
+    public boolean isClaimed(Vni vni, IpAddress address) {
+        synchronized (lock) {
+            return peers.isClaimed(vni, address);
+        }
+    }
+
+    @Override
+    public boolean isLive(Vni vni, IpAddress address) {
+        synchronized (lock) {
+            return peers.isLive(vni, address);
+        }
+    }
+
+    @Override
+    public List<IpAddress> virtualIps(EndpointRecord endpoint) {
+        return networks.find(endpoint.vni().value()).stream()
+                .flatMap(network -> endpoint.services().stream().map(network.catalog()::status))
+                .flatMap(Optional::stream)
+                .flatMap(service -> service.spec().vips().stream())
+                .toList();
+    }
+
+    @Override
+    public Set<IpAddress> connectedPeers(Vni vni) {
+        return sockets.peers(endpoints(vni));
+    }
+
+    @Override
+    public Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports) throws IOException {
+        return env.platform().closedPorts(ports, env.nanoClock());
+    }
+
+    @Override
+    public void probe(Vni vni, Set<IpAddress> addresses) {
+        sockets.probe(endpoints(vni), addresses);
+    }
+
+    @Override
+    public void reset(Vni vni, Set<IpAddress> addresses) {
+        int count = sockets.reset(endpoints(vni), addresses);
+        if (count > 0) {
+            LOG.info(
+                    "node {}: reset {} connection(s) to {}, whose process or endpoint has ended",
+                    env.name(),
+                    count,
+                    addresses);
+        }
+    }
+
+    private List<Attachment> endpoints(Vni vni) {
+        return networks.find(vni.value())
+                .map(network -> network.state().endpoints())
+                .orElse(List.of());
+    }
+}

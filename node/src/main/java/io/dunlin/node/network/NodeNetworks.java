@@ -1,0 +1,249 @@
+package io.dunlin.node.network;
+
+import io.dunlin.node.HealthCheck;
+import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.NodeMulticast;
+import io.dunlin.node.network.endpoints.StaticRemotes;
+import io.dunlin.node.network.sockets.NodeSockets;
+import io.dunlin.node.packet.NodeEncryption;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.runtime.ShutdownSequence;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.services.EndpointHealth;
+import io.dunlin.node.state.services.HealthChecks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Attaches the node to networks, and detaches it from them. Thread-safe. */
+public final class NodeNetworks {
+    private final String node;
+    private final NodeLock lock;
+    private final ShutdownSequence shutdown;
+    private final NodeMembership membership;
+    private final NodeEncryption encryption;
+    private final NodeSockets sockets;
+    private final NodeMulticast multicast;
+    private final Function<NetworkSpec, AttachedNetwork> assemble;
+
+    @GuardedBy("lock")
+    private final NetworkRegistry registry;
+
+    @GuardedBy("lock")
+    private final HealthChecks health;
+
+    @GuardedBy("lock")
+    private final Map<String, AttachedNetwork> networks = new LinkedHashMap<>();
+
+    private volatile List<AttachedNetwork> snapshot = List.of();
+
+    public NodeNetworks(
+            String node,
+            NodeLock lock,
+            ShutdownSequence shutdown,
+            NodeMembership membership,
+            NodeEncryption encryption,
+            NodeSockets sockets,
+            NodeMulticast multicast,
+            NetworkRegistry registry,
+            HealthChecks health,
+            Function<NetworkSpec, AttachedNetwork> assemble) {
+        this.node = node;
+        this.lock = lock;
+        this.shutdown = shutdown;
+        this.membership = membership;
+        this.encryption = encryption;
+        this.sockets = sockets;
+        this.multicast = multicast;
+        this.registry = registry;
+        this.health = health;
+        this.assemble = assemble;
+    }
+
+    /** Returns the networks in creation order, including one that is being set up or whose setup has failed. */
+    public List<AttachedNetwork> all() {
+        synchronized (lock) {
+            return List.copyOf(networks.values());
+        }
+    }
+
+    /** Returns the networks that have been set up completely, in creation order. Lock-free. */
+    public List<AttachedNetwork> snapshot() {
+        return snapshot;
+    }
+
+    /** Returns the network with a VNI. Lock-free. */
+    public Optional<AttachedNetwork> find(int vni) {
+        return snapshot.stream()
+                .filter(network -> network.state().vni().value() == vni)
+                .findFirst();
+    }
+
+    /** Returns the local endpoints of all networks. */
+    public List<Attachment> endpoints() {
+        return snapshot.stream()
+                .flatMap(network -> network.state().endpoints().stream())
+                .toList();
+    }
+
+    /** Attaches the node to all of the networks, or to none. */
+    public List<AttachedNetwork> open(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
+        synchronized (lock) {
+            shutdown.requireOpen();
+            specs.forEach(this::requireNew);
+        }
+        AddressAuthority authority = membership.addresses();
+        List<NetworkSpec> resolved = authority.open(specs, options); // outside the lock, because it may block
+        var created = new ArrayList<AttachedNetwork>();
+        try {
+            synchronized (lock) {
+                try (var _ = lock.change()) {
+                    shutdown.requireOpen();
+                    for (NetworkSpec spec : resolved) {
+                        requireNew(spec);
+                        created.add(add(spec, options.getOrDefault(spec.name(), NetworkOptions.DEFAULT)));
+                    }
+                    return List.copyOf(created);
+                }
+            }
+        } catch (RuntimeException e) {
+            created.reversed().forEach(this::abandon);
+            synchronized (lock) {
+                for (NetworkSpec spec : specs) {
+                    // Another thread may have attached the node to this network in the meantime.
+                    if (!networks.containsKey(spec.name())) {
+                        authority.close(spec.name());
+                    }
+                }
+            }
+            throw e;
+        }
+    }
+
+    @GuardedBy("lock")
+    private void requireNew(NetworkSpec spec) {
+        for (AttachedNetwork network : networks.values()) {
+            NetworkState other = network.state();
+            if (other.name().equals(spec.name())) {
+                throw new IllegalStateException("node \"" + node + "\" already has a network \"" + spec.name() + "\"");
+            }
+            if (other.vni().equals(spec.vni())) {
+                throw new IllegalStateException("network \"" + spec.name() + "\": VNI " + spec.vni()
+                        + " is already used by network \"" + other.name() + "\"");
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private AttachedNetwork add(NetworkSpec spec, NetworkOptions requested) {
+        if (requested.hasMulticast()
+                && !membership.addresses().options(spec.name()).hasMulticast()) {
+            throw new IllegalStateException("network \"" + spec.name() + "\" exists without multicast, which cannot be"
+                    + " enabled later: omit the option, or create another network with it");
+        }
+        AttachedNetwork network = assemble.apply(spec);
+        if (spec.isEncrypted()) {
+            var _ = encryption.engine(); // fail early if the configured engine is not available on this machine
+        }
+        networks.put(spec.name(), network);
+        if (spec.isEncrypted()) {
+            installClusterKeys(spec);
+        }
+        registry.opened(network.state());
+        network.policies().open();
+        snapshot = all();
+        return network;
+    }
+
+    /** Installs the cluster's keys, which the node may have received before it had an encrypted network. */
+    @GuardedBy("lock")
+    private void installClusterKeys(NetworkSpec spec) {
+        try {
+            encryption.install();
+        } catch (IOException e) {
+            networks.remove(spec.name());
+            throw new IllegalStateException("network \"" + spec.name() + "\": " + e.getMessage(), e);
+        }
+    }
+
+    /** Recomputes which local backends are health-checked. */
+    public void updateHealthChecks() {
+        synchronized (lock) {
+            var checks = new HashMap<EndpointHealth, HealthCheck>();
+            networks.values().forEach(network -> network.backends().collectHealthChecks(checks));
+            health.update(checks);
+        }
+    }
+
+    /** Drains the sockets of a network's endpoints, detaches them in reverse order, and removes the network. */
+    public void close(AttachedNetwork network) throws IOException {
+        sockets.shutDown(network.state().endpoints());
+        closeWithoutDraining(network);
+    }
+
+    /** Closes a network that has no endpoints yet. */
+    private void abandon(AttachedNetwork network) {
+        try {
+            closeWithoutDraining(network);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // only closing a device can throw this
+        }
+    }
+
+    private void closeWithoutDraining(AttachedNetwork network) throws IOException {
+        NetworkState state = network.state();
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                if (state.isClosed()) {
+                    return;
+                }
+                state.markClosed();
+                network.services().close();
+                network.policies().close();
+                network.remotes().all().forEach(StaticRemotes.Remote::close);
+                IOException failure = null;
+                for (Attachment endpoint : state.endpoints().reversed()) {
+                    try {
+                        network.endpoints().detach(endpoint);
+                    } catch (IOException e) {
+                        failure = e;
+                    }
+                }
+                registry.closed(state);
+                networks.remove(state.name(), network);
+                snapshot = all();
+                membership.addresses().close(state.name());
+                if (failure != null) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /** Closes all networks in reverse creation order, even if one fails, because the node is being closed. */
+    public void closeAll() throws IOException {
+        IOException failure = null;
+        for (AttachedNetwork network : all().reversed()) {
+            network.state().endpoints().forEach(multicast::keepDevice);
+            try {
+                closeWithoutDraining(network);
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

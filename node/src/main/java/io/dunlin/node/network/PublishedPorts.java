@@ -1,0 +1,189 @@
+package io.dunlin.node.network;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OpenPort;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.HostPort;
+import io.dunlin.node.edge.mesh.IngressEndpoint;
+import io.dunlin.node.edge.mesh.ServedPort;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.EndpointRequest;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.services.ServiceCatalog;
+import io.dunlin.node.packet.workers.DataPaths;
+import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This host's published ports for the services of one network. It keeps an ingress endpoint in the network while any
+ * port is open. Thread-safe.
+ */
+public final class PublishedPorts {
+    private final String node;
+    private final NodeLock lock;
+    private final NetworkState network;
+    private final LocalEndpoints endpoints;
+    private final Reservations reservations;
+    private final ServiceCatalog services;
+    private final DataPaths dataPaths;
+    private final HostLoops hostLoops;
+    private final List<OpenPort> open = new CopyOnWriteArrayList<>();
+
+    @GuardedBy("this")
+    private @Nullable Attachment ingress;
+
+    @GuardedBy("this")
+    private int referenceCount;
+
+    public PublishedPorts(
+            String node,
+            NodeLock lock,
+            NetworkState network,
+            LocalEndpoints endpoints,
+            Reservations reservations,
+            ServiceCatalog services,
+            DataPaths dataPaths,
+            HostLoops hostLoops) {
+        this.node = node;
+        this.lock = lock;
+        this.network = network;
+        this.endpoints = endpoints;
+        this.reservations = reservations;
+        this.services = services;
+        this.dataPaths = dataPaths;
+        this.hostLoops = hostLoops;
+    }
+
+    public OpenPort open(String service, PublishedPort port) throws IOException {
+        IpAddress address = port.address();
+        if (address != null && !isHostAddress(address)) {
+            return new ForeignPort(this, service, port, address);
+        }
+        ServedPort opened;
+        if (port.protocol() == IpProtocol.TCP) {
+            EventLoop loop = hostLoops.forTcpPorts(EndpointRecord.ingressName(node));
+            opened = create(service, port, loop, from -> HostPort.tcp(loop, from, port));
+        } else {
+            HostSockets sockets = hostLoops.hostSockets();
+            opened = create(service, port, sockets, from -> HostPort.datagram(sockets, from, port));
+        }
+        open.add(opened);
+        try {
+            String lowerCaseName = service.toLowerCase(Locale.ROOT);
+            // Register the watcher and read the initial status atomically, so that the initial status cannot
+            // overwrite a newer update.
+            synchronized (lock) {
+                try (var _ = lock.change()) {
+                    opened.setWatch(services.watch((name, status) -> {
+                        if (name.equals(lowerCaseName)) {
+                            opened.update(status, services.readiness(service));
+                        }
+                    }));
+                    opened.update(services.status(service), services.readiness(service));
+                }
+            }
+            opened.open(); // A port that listened before it had its targets would reset its first clients.
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    private ServedPort create(
+            String service, PublishedPort port, EventLoop loop, Function<IngressEndpoint, HostPort> newHostPort)
+            throws IOException {
+        Attachment from = acquireIngress();
+        var endpoint = new IngressEndpoint(from.socketHost(), network.spec().subnets());
+        return new ServedPort(
+                service,
+                node,
+                loop,
+                () -> newHostPort.apply(endpoint),
+                port,
+                () -> ingressError(from),
+                this::releaseIngress);
+    }
+
+    private boolean isHostAddress(IpAddress address) {
+        InetAddress candidate = address.toInetAddress();
+        try {
+            return candidate.isLoopbackAddress()
+                    || dataPaths.callInNamespace(() -> NetworkInterface.getByInetAddress(candidate) != null);
+        } catch (IOException e) {
+            return false; // treat the address as non-local; the lookup is retried later
+        }
+    }
+
+    /** A placeholder for a published port whose bind address is not assigned to this host. It opens no socket. */
+    private record ForeignPort(PublishedPorts ports, String service, PublishedPort port, IpAddress address)
+            implements OpenPort {
+        @Override
+        public List<Integer> numbers() {
+            return List.of();
+        }
+
+        @Override
+        public Optional<String> trouble() {
+            return ports.isHostAddress(address)
+                    ? Optional.of("address " + address + " has been added to this host")
+                    : Optional.empty();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Returns the reason why the given ingress endpoint is unusable, or empty if it is usable. */
+    private synchronized Optional<String> ingressError(Attachment from) {
+        return from.equals(ingress)
+                ? reservations.refusal(from)
+                : Optional.of("the node's ingress address in the network has changed");
+    }
+
+    private synchronized Attachment acquireIngress() throws IOException {
+        Attachment before = ingress;
+        if (before != null && reservations.refusal(before).isPresent()) {
+            ingress = null;
+            endpoints.close(before);
+        }
+        if (ingress == null) {
+            EndpointSpec spec = EndpointSpec.named(EndpointRecord.ingressName(node));
+            ingress = endpoints.attach(new EndpointRequest(spec.sockets(), EndpointOptions.DEFAULT, true, false));
+            endpoints.setIngress(ingress);
+        }
+        referenceCount++;
+        return ingress;
+    }
+
+    public List<OpenPort> all() {
+        return List.copyOf(open);
+    }
+
+    private synchronized void releaseIngress(OpenPort closed) throws IOException {
+        open.remove(closed);
+        referenceCount--;
+        Attachment last = ingress;
+        if (referenceCount == 0 && last != null) {
+            ingress = null;
+            endpoints.close(last);
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.dunlin.node.network.endpoints;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.platform.Platform;
+import io.dunlin.node.runtime.FacadeSlot;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.services.EndpointHealth;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An endpoint on this node: its device, its sockets, its announcement, and the routes in its workload's namespace.
+ * Thread-safe.
+ */
+public final class Attachment {
+    private final NodeLock lock;
+    private final Platform platform;
+    private final NetworkState network;
+    private final EndpointSpec spec;
+    private final EndpointOptions options;
+    private final boolean outlivesNode;
+    private final PacketDevice device;
+    private final EndpointGroups groups;
+    private final Function<MemoryDevice, SocketHost> openSockets;
+    private final EndpointHealth health;
+    private final Optional<RouteMonitor> routes;
+    private final FacadeSlot facade = new FacadeSlot();
+
+    /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
+    private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
+
+    @GuardedBy("lock")
+    private EndpointRecord record;
+
+    /**
+     * The user-space socket stack. It is started on first use, or immediately if the endpoint was specified with
+     * {@link EndpointSpec#sockets}. It is closed together with the device.
+     */
+    @GuardedBy("this")
+    private @Nullable SocketHost sockets;
+
+    /** Whether the application has requested the socket stack. */
+    @GuardedBy("this")
+    private boolean isSocketStackInUse;
+
+    public Attachment(
+            NodeLock lock,
+            Platform platform,
+            NetworkState network,
+            EndpointRequest request,
+            PacketDevice device,
+            EndpointRecord record,
+            EndpointGroups groups,
+            boolean hasMulticastRoutes,
+            Function<MemoryDevice, SocketHost> openSockets,
+            Consumer<Attachment> onHealthChanged) {
+        this.lock = lock;
+        this.platform = platform;
+        this.network = network;
+        this.spec = request.spec();
+        this.options = request.options();
+        this.outlivesNode = request.outlivesNode();
+        this.device = device;
+        this.groups = groups;
+        this.openSockets = openSockets;
+        this.record = record;
+        this.health = new EndpointHealth(platform, spec, () -> onHealthChanged.accept(this));
+        boolean isResumed = platform.isResumed(device);
+        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes && !isResumed || device instanceof MemoryDevice
+                ? Optional.empty()
+                : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
+        if (request.isForSockets() && device instanceof MemoryDevice memory) {
+            this.sockets = openSockets.apply(memory);
+        }
+    }
+
+    private void restoreRoutes(boolean hasMulticastRoutes) throws IOException {
+        platform.deleteIfOrphaned(device);
+        if (!spec.routes().isEmpty()) {
+            platform.restoreRoutes(spec);
+        }
+        if (hasMulticastRoutes) {
+            // A container engine may have renamed the device.
+            platform.addMulticastRoutes(
+                    spec.device(interfaceName()), network.vni().value());
+        }
+    }
+
+    public EndpointGroups groups() {
+        return groups;
+    }
+
+    /** Returns the specification, including the allocated addresses. */
+    public EndpointSpec spec() {
+        return spec;
+    }
+
+    public String name() {
+        return spec.name();
+    }
+
+    public String interfaceName() throws IOException {
+        return platform.interfaceName(device);
+    }
+
+    /**
+     * Makes replies to external clients leave through this endpoint's device, if the workload's default route may lead
+     * elsewhere. An endpoint that is attached as a backend has these routes from the start.
+     */
+    public void routeReplies(BiPredicate<Vni, IpAddress> hasOtherNetworks) {
+        boolean mayLeaveElsewhere = network.spec().isInternal()
+                || hasOtherNetworks.test(network.vni(), spec.addresses().getFirst());
+        if (mayLeaveElsewhere
+                && spec.service() == null
+                && !(device instanceof MemoryDevice)
+                && hasReplyRoutes.compareAndSet(false, true)) {
+            platform.addReplyRoutes(spec, device);
+        }
+    }
+
+    public void stopRestoringRoutes() {
+        routes.ifPresent(RouteMonitor::close);
+    }
+
+    /** Reverts the changes to the workload's namespace that do not disappear with the device. */
+    public void cleanUp() {
+        stopRestoringRoutes();
+        if ((spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice)) {
+            platform.removeReplyRoutes(spec);
+        }
+    }
+
+    public EndpointOptions options() {
+        return options;
+    }
+
+    public boolean outlivesNode() {
+        return outlivesNode;
+    }
+
+    public synchronized MemoryDevice packets() {
+        MemoryDevice memory = memoryDevice();
+        if (sockets != null && !isSocketStackInUse) {
+            memory.takeBack();
+            sockets.close();
+            sockets = null;
+        }
+        return memory;
+    }
+
+    private MemoryDevice memoryDevice() {
+        if (device instanceof MemoryDevice memory) {
+            return memory;
+        }
+        throw new IllegalStateException("endpoint \"" + spec.name() + "\" uses the TUN device " + device.name()
+                + ": in-process I/O requires an inMemory() or sockets() endpoint");
+    }
+
+    public synchronized SocketHost socketHost() {
+        if (sockets == null) {
+            sockets = openSockets.apply(memoryDevice());
+        }
+        isSocketStackInUse = true;
+        return sockets;
+    }
+
+    public synchronized Optional<SocketHost> startedSockets() {
+        return Optional.ofNullable(sockets);
+    }
+
+    public Traffic traffic() {
+        Traffic sum = Traffic.NONE;
+        for (int i = 0; i < device.queues(); i++) {
+            sum = sum.plus(device.queue(i).traffic());
+        }
+        return sum;
+    }
+
+    /** Returns the endpoint record that this node announces through gossip. */
+    public EndpointRecord record() {
+        synchronized (lock) {
+            return record;
+        }
+    }
+
+    public void setRecord(EndpointRecord changed) {
+        synchronized (lock) {
+            record = changed;
+        }
+    }
+
+    /** Returns the backend state, which is guarded by the node's lock. */
+    public EndpointHealth health() {
+        return health;
+    }
+
+    public PacketDevice device() {
+        return device;
+    }
+
+    public FacadeSlot facade() {
+        return facade;
+    }
+}

@@ -1,0 +1,260 @@
+package io.dunlin.node.network.endpoints;
+
+import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.PeerEndpoint;
+import io.dunlin.node.packet.NodeRoutes;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.node.state.services.ServiceDefinitions;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What the parts of one network share: its definition, its endpoints, and the owner of each address. Thread-safe. */
+public final class NetworkState {
+    private final NodeLock lock;
+    private final NetworkSpec spec;
+    private final NetworkOptions options;
+    private final Vni vni;
+    private final int mtu;
+    private final SubnetPlan plan;
+    private final ZoneSpec zone;
+
+    @GuardedBy("lock")
+    private final NodeRoutes routes;
+
+    @GuardedBy("lock")
+    private final GossipedPeers peers;
+
+    @GuardedBy("lock")
+    private final ServiceDefinitions definitions;
+
+    @GuardedBy("lock")
+    private final Map<String, Attachment> endpoints = new LinkedHashMap<>();
+
+    /** The names of the local and static endpoints. */
+    @GuardedBy("lock")
+    private final Set<String> names = new HashSet<>();
+
+    @GuardedBy("lock")
+    private final Map<IpAddress, String> owners = new HashMap<>();
+
+    /** Volatile for the lookup of callers, which must not answer for a later network with the same VNI. */
+    private volatile boolean isClosed;
+
+    /**
+     * Creates the state of an empty network.
+     *
+     * @param spec the complete specification, with VNI and subnets
+     */
+    public NetworkState(
+            NodeEnvironment env,
+            NodeLock lock,
+            AddressAuthority addresses,
+            NodeRoutes routes,
+            GossipedPeers peers,
+            ServiceDefinitions definitions,
+            NetworkSpec spec) {
+        this.lock = lock;
+        this.routes = routes;
+        this.peers = peers;
+        this.definitions = definitions;
+        this.spec = spec;
+        this.mtu = NetworkMtu.of(spec, env.underlayMtu(), env.dataPath().isIpv4());
+        this.options = addresses.options(spec.name());
+        this.vni = Objects.requireNonNull(spec.vni());
+        this.plan = new SubnetPlan(spec, addresses.gateways(spec.name()), mtu);
+        this.zone = new ZoneSpec(
+                spec.name(), spec.subnets(), spec.isInternal(), env.config().names().ttlSeconds());
+    }
+
+    public NetworkSpec spec() {
+        return spec;
+    }
+
+    public String name() {
+        return spec.name();
+    }
+
+    public NetworkOptions options() {
+        return options;
+    }
+
+    public Vni vni() {
+        return vni;
+    }
+
+    public int mtu() {
+        return mtu;
+    }
+
+    public SubnetPlan plan() {
+        return plan;
+    }
+
+    public ZoneSpec zone() {
+        return zone;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Marks the network as closed, before its endpoints are detached. Call this under the node's lock. */
+    public void markClosed() {
+        isClosed = true;
+    }
+
+    public void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("network \"" + spec.name() + "\" is closed");
+        }
+    }
+
+    /** Returns the endpoints on this node, in the order in which they were attached. */
+    public List<Attachment> endpoints() {
+        synchronized (lock) {
+            return List.copyOf(endpoints.values());
+        }
+    }
+
+    /** Returns the local endpoint with the given name, or null. */
+    public @Nullable Attachment endpoint(String name) {
+        synchronized (lock) {
+            return endpoints.get(name);
+        }
+    }
+
+    public void add(Attachment endpoint) {
+        synchronized (lock) {
+            endpoints.put(endpoint.name(), endpoint);
+        }
+    }
+
+    /** Removes a local endpoint, but not its addresses. Returns false if it has been removed before. */
+    public boolean remove(Attachment endpoint) {
+        synchronized (lock) {
+            return endpoints.remove(endpoint.name(), endpoint);
+        }
+    }
+
+    /** Returns the gossiped endpoints whose names pass the filter, sorted by name and then by node. */
+    public List<PeerEndpoint> peerEndpoints(Predicate<String> nameFilter) {
+        synchronized (lock) {
+            return peers.endpoints(vni, claim -> nameFilter.test(RowKey.name(claim.key()))).stream()
+                    .map(claim -> new PeerEndpoint(
+                            RowKey.name(claim.key()), claim.owner(), claim.endpoint().addresses(), claim.isRetained()))
+                    .toList();
+        }
+    }
+
+    public int peerEndpointCount() {
+        synchronized (lock) {
+            return peers.count(vni);
+        }
+    }
+
+    public void requireFree(String name, List<IpAddress> addresses) {
+        synchronized (lock) {
+            requireOpen();
+            if (names.contains(name)) {
+                throw new IllegalStateException("network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
+            }
+            for (IpAddress address : addresses) {
+                String subject = "endpoint \"" + name + "\"";
+                plan.require(subject, address);
+                String owner = owners.get(address);
+                if (owner != null) {
+                    throw new IllegalStateException(
+                            subject + ": address " + address + " is already used by endpoint \"" + owner + "\"");
+                }
+                NameInNetwork service = definitions.ownerOf(vni, address);
+                if (service != null) {
+                    throw new IllegalStateException(
+                            subject + ": address " + address + " is the VIP of service \"" + service.lowerCase() + "\"");
+                }
+            }
+        }
+    }
+
+    /**
+     * Assigns addresses to a local or statically configured endpoint. If another node announces an endpoint with the
+     * same address, the assignment made here takes precedence.
+     */
+    public void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
+        synchronized (lock) {
+            for (IpAddress address : addresses) {
+                owners.put(address, owner);
+                routes.edit(table -> table.putRoute(vni, address, route.apply(address)));
+            }
+            names.add(owner);
+            peers.taken(vni, addresses);
+        }
+    }
+
+    /**
+     * Releases addresses. If another node announces an endpoint with one of these addresses, traffic is then routed to
+     * that endpoint.
+     */
+    public void release(String owner, List<IpAddress> addresses) {
+        synchronized (lock) {
+            for (IpAddress address : addresses) {
+                owners.remove(address);
+                routes.edit(table -> table.removeRoute(vni, address));
+            }
+            names.remove(owner);
+            peers.released(vni, addresses);
+        }
+    }
+
+    /** Returns whether a local or remote endpoint uses the address. */
+    public boolean isTaken(IpAddress address) {
+        synchronized (lock) {
+            return owners.containsKey(address) || peers.isClaimed(vni, address);
+        }
+    }
+
+    /** Returns whether the address could be assigned, but belongs to no endpoint and no service. */
+    public boolean isUnassigned(IpAddress address) {
+        synchronized (lock) {
+            return plan.admits(address) && !isTaken(address) && definitions.ownerOf(vni, address) == null;
+        }
+    }
+
+    /**
+     * Returns a view of the network's addresses for validating gossiped endpoints. It reports which addresses are
+     * assignable, and which are in use by a local or static endpoint.
+     */
+    public GossipedPeers.Addresses addresses() {
+        return new GossipedPeers.Addresses() {
+            @Override
+            public boolean admits(IpAddress address) {
+                return plan.admits(address);
+            }
+
+            @Override
+            public boolean isTaken(IpAddress address) {
+                synchronized (lock) {
+                    return owners.containsKey(address);
+                }
+            }
+        };
+    }
+}

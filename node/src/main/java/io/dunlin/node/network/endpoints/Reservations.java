@@ -1,0 +1,61 @@
+package io.dunlin.node.network.endpoints;
+
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Keeps addresses of a network allocated for endpoints that are not attached yet. Thread-safe. */
+public record Reservations(NodeLock lock, NodeMembership membership, NetworkState network) {
+    public void reserve(EndpointSpec endpoint) {
+        synchronized (lock) {
+            if (network.isClosed() || network.endpoint(endpoint.name()) != null) {
+                return;
+            }
+            if (endpoint.addresses().isEmpty()) {
+                membership.addresses().expect(network.name(), endpoint.name());
+            } else {
+                membership.addresses().claimStatic(network.name(), Map.of(endpoint.name(), endpoint.addresses()));
+            }
+        }
+    }
+
+    public void unreserve(String endpoint) {
+        synchronized (lock) {
+            if (network.endpoint(endpoint) == null) {
+                membership.addresses().detach(network.name(), endpoint);
+            }
+        }
+    }
+
+    public List<IpAddress> reserveAddresses(String reservation, List<IpAddress> wanted) throws IOException {
+        synchronized (lock) {
+            network.requireFree(reservation, wanted);
+            for (IpAddress address : wanted) {
+                if (network.isTaken(address)) {
+                    throw new IllegalStateException("network \"" + network.name() + "\": address " + address
+                            + " is already used by an endpoint on another node");
+                }
+            }
+        }
+        return membership.addresses().attach(network.name(), reservation, wanted);
+    }
+
+    public void returnAddresses(String reservation) {
+        synchronized (lock) {
+            if (!network.isClosed()) {
+                membership.addresses().detach(network.name(), reservation);
+            }
+        }
+    }
+
+    /** Returns why the network's owner has rejected the addresses of an endpoint, or empty if they are valid. */
+    public Optional<String> refusal(Attachment endpoint) {
+        String holder = endpoint.options().reservation().orElse(endpoint.name());
+        return membership.addresses().refusal(network.name(), holder);
+    }
+}

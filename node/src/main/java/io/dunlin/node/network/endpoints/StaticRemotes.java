@@ -1,0 +1,154 @@
+package io.dunlin.node.network.endpoints;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.runtime.FacadeSlot;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.multicast.GroupDirectory;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The statically configured endpoints of one network that are behind other VTEPs. Thread-safe. */
+public final class StaticRemotes {
+    private final NodeEnvironment env;
+    private final NodeLock lock;
+    private final NodeMembership membership;
+    private final NetworkState network;
+    private final GroupDirectory groups;
+
+    @GuardedBy("lock")
+    private final KnownServices services;
+
+    @GuardedBy("lock")
+    private final Map<String, Remote> remotes = new LinkedHashMap<>();
+
+    public StaticRemotes(
+            NodeEnvironment env,
+            NodeLock lock,
+            NodeMembership membership,
+            NetworkState network,
+            KnownServices services,
+            GroupDirectory groups) {
+        this.env = env;
+        this.lock = lock;
+        this.membership = membership;
+        this.network = network;
+        this.services = services;
+        this.groups = groups;
+    }
+
+    /** One static endpoint. */
+    public final class Remote {
+        private final RemoteSpec spec;
+        private final FacadeSlot facade = new FacadeSlot();
+
+        private Remote(RemoteSpec spec) {
+            this.spec = spec;
+        }
+
+        public RemoteSpec spec() {
+            return spec;
+        }
+
+        public FacadeSlot facade() {
+            return facade;
+        }
+
+        /** Removes the endpoint. Idempotent. */
+        public void close() {
+            synchronized (lock) {
+                try (var _ = lock.change()) {
+                    if (remotes.remove(spec.name(), this)) {
+                        groups.countStatic(network.vni(), Objects.requireNonNull(spec.vtep()), -1);
+                        services.detached("", spec.name(), recordOf(spec));
+                        network.release(spec.name(), spec.addresses());
+                        membership.addresses().detach(network.name(), spec.name());
+                    }
+                }
+            }
+        }
+    }
+
+    public List<Remote> all() {
+        synchronized (lock) {
+            return List.copyOf(remotes.values());
+        }
+    }
+
+    /** Adds the endpoints in one change, or none if one is rejected. */
+    public List<Remote> add(List<RemoteSpec> specs) {
+        var known = new ArrayList<Remote>(specs.size());
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                try {
+                    specs.forEach(each -> known.add(addOne(each)));
+                    var byName = specs.stream().collect(toMap(RemoteSpec::name, RemoteSpec::addresses));
+                    membership.addresses().claimStatic(network.name(), byName);
+                    return List.copyOf(known);
+                } catch (RuntimeException e) {
+                    known.forEach(Remote::close);
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private Remote addOne(RemoteSpec remote) {
+        IpAddress vtep = requireVtep(remote);
+        if (remote.addresses().isEmpty()) {
+            throw new IllegalArgumentException("endpoint \"" + remote.name() + "\" has no address: specify one in "
+                    + network.spec().subnets());
+        }
+        network.requireFree(remote.name(), remote.addresses());
+        var known = new Remote(remote);
+        remotes.put(remote.name(), known);
+        MacAddress mac = remote.mac();
+        var route = mac == null ? new Route.Remote(vtep) : new Route.Remote(vtep, mac.bits());
+        network.assign(remote.name(), remote.addresses(), _ -> route);
+        groups.countStatic(network.vni(), vtep, 1);
+        services.attached("", remote.name(), recordOf(remote));
+        return known;
+    }
+
+    /** Returns an endpoint record for a static remote endpoint. The record is used only for DNS resolution. */
+    private EndpointRecord recordOf(RemoteSpec remote) {
+        List<IpAddress> some =
+                remote.addresses().stream().limit(EndpointRecord.MAX_ADDRESSES).toList();
+        return new EndpointRecord(network.vni(), 0, some);
+    }
+
+    private IpAddress requireVtep(RemoteSpec remote) {
+        IpAddress vtep = remote.vtep();
+        if (vtep == null) {
+            throw new IllegalArgumentException(
+                    "endpoint \"" + remote.name() + "\" has no VTEP: specify the underlay address of its VTEP");
+        }
+        if (vtep.toInetAddress().isMulticastAddress() || vtep.toInetAddress().isAnyLocalAddress()) {
+            throw new IllegalArgumentException(
+                    "endpoint \"" + remote.name() + "\": VTEP " + vtep + " is not a unicast address");
+        }
+        IpAddress own = env.dataPath();
+        if (vtep.equals(own)) {
+            throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
+                    + " is this node's own address: attach the endpoint instead");
+        }
+        if (vtep.isIpv4() != own.isIpv4()) {
+            throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
+                    + " and the node's data-path address " + own + " have different IP versions");
+        }
+        return vtep;
+    }
+}

@@ -1,0 +1,101 @@
+package io.dunlin.node.network.services;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.packet.policy.Guards;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.state.services.ClientPorts;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Passes the policies of a network's local endpoints to the data path when they change. Guarded by the node's lock. */
+final class EndpointGuards {
+    private static final PrintableLog LOG = PrintableLog.of(EndpointGuards.class);
+
+    private final NodeEnvironment env;
+    private final Guards guards;
+    private final Vni vni;
+
+    /** The policies that the data path has for each endpoint, by service. A new endpoint has no entry yet. */
+    private final Map<Attachment, Map<String, AccessPolicy>> applied = new HashMap<>();
+
+    /** The endpoints that have had a policy. */
+    private final Set<Attachment> guarded = new HashSet<>();
+
+    EndpointGuards(NodeEnvironment env, Guards guards, Vni vni) {
+        this.env = env;
+        this.guards = guards;
+        this.vni = vni;
+    }
+
+    /** Replaces an endpoint's policies. The first call for an endpoint must precede the publication of its route. */
+    void update(Attachment endpoint, Map<String, AccessPolicy> byService) {
+        Map<String, AccessPolicy> before = applied.get(endpoint);
+        boolean isRunning = before != null;
+        if (!byService.equals(isRunning ? before : Map.of())) {
+            guards.put(
+                            vni,
+                            endpoint.spec().addresses(),
+                            byService,
+                            () -> isRunning ? clientPorts(endpoint) : Set.of());
+        }
+        applied.put(endpoint, byService);
+        if (!byService.isEmpty()
+                && guarded.add(endpoint)
+                && isInNodesNamespace(endpoint.spec().place())) {
+            LOG.warn(
+                    "node {}: endpoint {} has access rules, but is in the host's network namespace, where they do not apply to"
+                            + " clients on the host's networks: give it its own namespace, or firewall its ports",
+                    env.name(),
+                    endpoint.name());
+        }
+    }
+
+    private static boolean isInNodesNamespace(EndpointSpec.Place place) {
+        return switch (place) {
+            case EndpointSpec.Place.OwnNamespace() -> true;
+            case EndpointSpec.Place.InMemory() -> false;
+            case EndpointSpec.Place.NamespacePath(Path path) -> isNodesNamespace(path);
+            case EndpointSpec.Place.NamespacePid(long pid) -> isNodesNamespace(Path.of("/proc/" + pid + "/ns/net"));
+        };
+    }
+
+    private static boolean isNodesNamespace(Path namespace) {
+        try {
+            return Files.isSameFile(namespace, Path.of("/proc/self/ns/net"));
+        } catch (IOException e) {
+            return false; // The workload has gone, and nobody can reach it.
+        }
+    }
+
+    void remove(Attachment endpoint) {
+        applied.remove(endpoint);
+        guarded.remove(endpoint);
+        guards.remove(vni, endpoint.spec().addresses());
+    }
+
+    private Set<Integer> clientPorts(Attachment endpoint) {
+        if (endpoint.device() instanceof MemoryDevice) {
+            return endpoint.startedSockets()
+                    .map(sockets -> sockets.withTcp(ClientPorts::of))
+                    .orElse(Set.of());
+        }
+        EndpointSpec spec = endpoint.spec();
+        try {
+            return env.platform().callInNamespace(spec.place(), () -> ClientPorts.ofNamespace(spec.addresses()));
+        } catch (IOException e) {
+            env.errors()
+                    .record("cannot list the open connections of an endpoint, so its first rule may reset them", e);
+            return Set.of();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.dunlin.node.network.services;
+
+import io.dunlin.lb.LegalName;
+import io.dunlin.lb.Readiness;
+import io.dunlin.lb.ServiceTable;
+import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.ServiceWatcher;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.runtime.GuardedBy;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.identity.Identities;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.node.state.services.NameInNetwork;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/** All known services of one network, wherever they were created. Thread-safe. */
+public record ServiceCatalog(
+        NodeLock lock,
+        NetworkState network,
+        @GuardedBy("lock") KnownServices services,
+        @GuardedBy("lock") Identities identities,
+        AtomicReference<ServiceTable> table,
+        AtomicReference<ServiceDirectory> directory) {
+    public List<ServiceStatus> all() {
+        synchronized (lock) {
+            return services.all(network.vni());
+        }
+    }
+
+    /** Returns the DNS zone, or empty if the network is closed. Lock-free. */
+    public Optional<Zone> zone() {
+        return Optional.ofNullable(directory.get().zone(network.vni().value()));
+    }
+
+    public Optional<ServiceStatus> status(String name) {
+        synchronized (lock) {
+            return services.status(NameInNetwork.of(network.vni(), name));
+        }
+    }
+
+    /** Returns a snapshot of the readiness of a service's backends. Lock-free. */
+    public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
+        var byNodeAndName = new HashMap<List<String>, Readiness>();
+        table.getAcquire()
+                .readiness(network.vni().value(), service)
+                .forEach((backend, readiness) -> byNodeAndName.put(List.of(backend.node(), backend.name()), readiness));
+        return backend -> byNodeAndName.getOrDefault(List.of(backend.node(), backend.name()), Readiness.READY);
+    }
+
+    public AutoCloseable watch(ServiceWatcher watcher) {
+        synchronized (lock) {
+            network.requireOpen();
+            return services.watches().add(network.vni(), watcher);
+        }
+    }
+
+    public void setAliases(String service, List<String> aliases) {
+        LegalName.check("service", service);
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                network.requireOpen();
+                services.setAliases(network.vni(), service, aliases);
+            }
+        }
+    }
+
+    public void setLabels(String service, Map<String, String> labels) {
+        LegalName.check("service", service);
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                network.requireOpen();
+                identities.setLabels(network.vni(), service, labels);
+            }
+        }
+    }
+}

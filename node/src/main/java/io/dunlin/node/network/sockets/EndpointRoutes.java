@@ -1,0 +1,31 @@
+package io.dunlin.node.network.sockets;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.tcp.TcpFailure;
+import io.dunlin.tcp.sockets.Routes;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Optional;
+
+/**
+ * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
+ * addresses are routable if the endpoint has an egress gateway or DNS interception.
+ */
+record EndpointRoutes(NetworkState network, FailureCauses causes, EndpointOptions options) implements Routes {
+    @Override
+    public boolean hasRoute(IpAddress address) {
+        return options.hasGateway()
+                || options.isAnsweredAnywhere()
+                || network.spec().subnetOf(address).isPresent();
+    }
+
+    @Override
+    public Optional<String> causeOf(TcpFailure failure, IpAddress from, IpAddress to, int port) {
+        return failure == TcpFailure.REFUSED ? causes.ofRefusal(from, to, port) : causes.ofTimeout(to);
+    }
+
+    @Override
+    public boolean isUnassigned(IpAddress address) {
+        return network.isUnassigned(address);
+    }
+}

@@ -1,0 +1,95 @@
+package io.dunlin.node.network.sockets;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.SocketHosts;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Drains, probes and resets the connections of a node's endpoints. Thread-safe.
+ *
+ * <p>Draining connections depends only on the data-path workers, which never acquire the node's lock, so draining under
+ * that lock cannot deadlock. Callers still avoid holding the lock, so that the node stays responsive while connections
+ * drain.
+ */
+public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout) {
+    private static final PrintableLog LOG = PrintableLog.of(NodeSockets.class);
+
+    /**
+     * Waits up to the drain timeout for the endpoints' closed connections to deliver their pending data. Open sockets
+     * are not affected.
+     */
+    public void drain(List<Attachment> endpoints) {
+        hosts.drain(hostsOf(endpoints), drainTimeout);
+    }
+
+    /**
+     * Waits for the endpoints' closed connections to deliver their remaining data, and resets all other connections.
+     * Must be called before the endpoints are detached, because detaching removes their routes.
+     */
+    public void shutDown(List<Attachment> endpoints) {
+        int truncated = hosts.shutDown(hostsOf(endpoints), drainTimeout);
+        if (truncated > 0) {
+            LOG.warn(
+                    "node {}: reset {} closed connection(s) with data that the peer had not acknowledged within the drain timeout of {} ms",
+                    node,
+                    truncated,
+                    drainTimeout.toMillis());
+        }
+    }
+
+    /** Returns the addresses to which the endpoints have connections. */
+    public Set<IpAddress> peers(List<Attachment> endpoints) {
+        var peers = new HashSet<IpAddress>();
+        forEachConnection(endpoints, connection -> peers.add(connection.remoteAddress()));
+        return peers;
+    }
+
+    /** Resets the endpoints' connections to peers that no longer exist, and returns their number. */
+    public int reset(List<Attachment> endpoints, Set<IpAddress> peers) {
+        var count = new AtomicInteger();
+        forEachConnection(endpoints, connection -> {
+            if (peers.contains(connection.remoteAddress())) {
+                connection.onPeerGone();
+                count.incrementAndGet();
+            }
+        });
+        return count.get();
+    }
+
+    /** Makes the peers reset those of the endpoints' connections that they do not know. */
+    public void probe(List<Attachment> endpoints, Set<IpAddress> peers) {
+        forEachConnection(endpoints, connection -> {
+            if (peers.contains(connection.remoteAddress())) {
+                connection.probePeer();
+            }
+        });
+    }
+
+    /** Skips connections that have ended, and attempts to connect, which may still reach the peer's successor. */
+    private static void forEachConnection(List<Attachment> endpoints, Consumer<TcpConnection> action) {
+        for (SocketHost host : hostsOf(endpoints)) {
+            var _ = host.withTcp(tcp -> {
+                tcp.connections().stream()
+                        .filter(each -> each.isConnected() && each.state() != TcpState.TIME_WAIT)
+                        .forEach(action);
+                return true;
+            });
+        }
+    }
+
+    private static List<SocketHost> hostsOf(List<Attachment> endpoints) {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.startedSockets().stream())
+                .toList();
+    }
+}

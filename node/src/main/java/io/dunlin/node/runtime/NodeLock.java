@@ -1,0 +1,110 @@
+package io.dunlin.node.runtime;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The monitor that guards the control state of one node. Workers never take it.
+ *
+ * <p>Error Prone compares locks by their expressions, so it cannot tell that two objects share this one. Each class
+ * that uses the lock therefore has one of two forms, which the checker can follow (docs/adr/0070):
+ *
+ * <ul>
+ *   <li>A <em>thread-safe</em> class has a field {@code lock}, and takes the lock in each method that needs it, even if
+ *       its caller holds it already. Only its private methods are {@code @GuardedBy("lock")}.
+ *   <li>A <em>confined</em> class, whose comment says "Guarded by the node's lock", does not know the lock. Each field
+ *       through which a thread-safe class reaches it is {@code @GuardedBy("lock")}.
+ * </ul>
+ */
+public final class NodeLock {
+    /**
+     * The polling interval while waiting for a condition, in milliseconds. Polling is needed because a gossip member's
+     * state can change without waking the threads that wait on the node's lock.
+     */
+    private static final long POLL_INTERVAL_MILLIS = 100;
+
+    private final String node;
+    private final LongSupplier nanoClock;
+    private final Runnable publish;
+
+    @GuardedBy("this")
+    private int changeDepth;
+
+    /** Opens at the next change, or is null if nobody waits. {@code Object.wait} would pin a carrier on Java 21. */
+    @GuardedBy("this")
+    private @Nullable CountDownLatch nextChange;
+
+    /**
+     * Creates the lock.
+     *
+     * @param publish publishes the routes and services, and notifies watchers, which may call back into the node
+     */
+    public NodeLock(String node, LongSupplier nanoClock, Runnable publish) {
+        this.node = node;
+        this.nanoClock = nanoClock;
+        this.publish = publish;
+    }
+
+    /** A modification in progress. */
+    public interface Change extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /**
+     * Begins a modification, which must be closed before the lock is released. Closing the outermost one publishes all
+     * that has changed. A nested modification becomes part of the enclosing one.
+     */
+    @GuardedBy("this")
+    public Change change() {
+        changeDepth++;
+        return this::endChange;
+    }
+
+    private synchronized void endChange() {
+        changeDepth--;
+        if (changeDepth == 0) {
+            publish.run();
+            if (nextChange != null) {
+                nextChange.countDown();
+                nextChange = null;
+            }
+        }
+    }
+
+    /**
+     * Waits until a condition becomes true as a result of a {@link #change}.
+     *
+     * @param condition evaluated under the lock, immediately and after each change
+     * @return the first non-empty result of the condition, or empty if the timeout elapsed
+     */
+    public <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
+        long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
+        while (true) {
+            CountDownLatch changed;
+            long remainingNanos;
+            synchronized (this) {
+                if (changeDepth > 0) {
+                    throw new IllegalStateException("a watcher of node \"" + node
+                            + "\" must not block waiting for state changes on that node");
+                }
+                Optional<T> found = condition.get();
+                remainingNanos = deadline - nanoClock.getAsLong();
+                if (found.isPresent() || remainingNanos <= 0) {
+                    return found;
+                }
+                if (nextChange == null) {
+                    nextChange = new CountDownLatch(1);
+                }
+                changed = nextChange;
+            }
+            long millis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(remainingNanos), 1, POLL_INTERVAL_MILLIS);
+            var _ = changed.await(millis, TimeUnit.MILLISECONDS);
+        }
+    }
+}
