@@ -15,6 +15,11 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <!-- For @GuardedBy. Applications already get this artifact through Caffeine. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>vxlan-core</artifactId>
     </dependency>

@@ -9,6 +9,7 @@ module io.dunlin.node {
     requires transitive io.dunlin.vxlan;
     requires jdk.jfr;
     requires jdk.net;
+    requires static com.google.errorprone.annotations;
     requires static transitive org.jspecify;
 
     exports io.dunlin.node;

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.lb.Backend;
+import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -240,11 +241,12 @@ class ServiceNodesTest {
             });
             await(() -> maker.getState() == Thread.State.TIMED_WAITING);
             var heard = new ServiceRecord(onTwo.vni(), ServiceSpec.named("web").vip("10.30.0.9"), "n3", 1);
-            synchronized (two.parts().lock) {
-                two.parts().services
+            NodeAssembly parts = two.parts();
+            synchronized (parts.lock) {
+                parts.services
                         .apply(new RowChange.Added(
                                 new Row(ServiceRecord.TABLE, heard.key(), heard.encode(), "n3", 1, 1)));
-                two.parts().services.publishAndNotify();
+                parts.services.publishAndNotify();
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))
                     .hasMessage("network \"backend\": service \"web\" is already being created");

@@ -1,9 +1,9 @@
 package io.dunlin.node.assembly;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.network.NodeNetworks;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.runtime.ShutdownSequence;
 import io.dunlin.node.state.identity.Identities;
@@ -35,7 +35,8 @@ record GossipUpdates(
                     networks.all().forEach(network -> network.policies().learn());
                     batch.forEach(this::learn);
                     traversal.publishPeers();
-                    groups.publish(peers::vtepOf);
+                    GossipedPeers known = peers; // The checker cannot see that the callback runs at once.
+                    groups.publish(known::vtepOf);
                     networks.all().forEach(network -> network.services().adoptOlderDefinitions());
                     peers.logMembershipChanges();
                 }

@@ -1,8 +1,10 @@
 package io.dunlin.node.assembly;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.FlowTable;
+import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -56,7 +58,6 @@ import io.dunlin.node.packet.workers.HostLoops;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.FacadeSlot;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.runtime.ShutdownSequence;
@@ -77,10 +78,12 @@ import io.dunlin.tcp.sockets.SocketHosts;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +130,7 @@ public final class NodeAssembly {
     private final Devices devices;
     private final HostLoops hostLoops;
     private final NodeCluster cluster;
+    private final BiPredicate<Vni, IpAddress> hasOtherNetworks;
 
     @GuardedBy("lock")
     private final NodeRoutes routes;
@@ -167,15 +171,19 @@ public final class NodeAssembly {
         SecureRandom entropy = env.entropy();
         ErrorLog errors = env.errors();
         try {
-            // The tables that the workers read.
+            // The tables that the workers read. Their lock-free methods are handed out through local variables.
             var rejections = new RejectionLog(name);
             var table = new AtomicReference<>(ForwardingTable.empty());
-            this.identityUpdates = new Identities();
+            var identityUpdates = new Identities();
+            this.identityUpdates = identityUpdates;
             this.identities = identityUpdates::snapshot;
             this.services =
                     new KnownServices(name, nanoClock, rejections, errors, this::sweepFlows, this::updateHealthChecks);
             services.watchOwnEndpoints(identityUpdates);
-            this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
+            AtomicReference<ServiceDirectory> directory = services.directory();
+            var names = new NodeDns(config, directory::getAcquire, entropy, nanoClock, errors);
+            this.names = names;
+            this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
             var flowTable = new FlowTable(config.maxFlows(), entropy);
             this.clients = new ExternalClients(entropy.nextLong());
@@ -207,8 +215,9 @@ public final class NodeAssembly {
             this.routes = new NodeRoutes(table, peers, identityUpdates, standIns, dataPaths);
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
             this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures);
-            this.gateway = new NodeGateway(
+            var gateway = new NodeGateway(
                     gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
+            this.gateway = gateway;
             this.hostLoops = new HostLoops(name, dataPaths, nanoClock, errors);
             shutdown.add(Component.HOST_SOCKETS, hostLoops::close);
             this.encryption = new NodeEncryption(env, lock, shutdown, dataPaths, this::hasEncryptedNetwork);
@@ -250,7 +259,7 @@ public final class NodeAssembly {
                     isolated,
                     services,
                     peers,
-                    services.directory()::getAcquire,
+                    directory::getAcquire,
                     identities,
                     guards,
                     peerStatuses,
@@ -324,8 +333,8 @@ public final class NodeAssembly {
             var catalog =
                     new ServiceCatalog(lock, state, services, identityUpdates, services.table(), services.directory());
             var own = new LocalServices(env, lock, membership, state, policies, services);
-            var backends = new LocalBackends(
-                    env, lock, membership, state, policies, services, clients, names::hasOtherNetworks);
+            var backends =
+                    new LocalBackends(env, lock, membership, state, policies, services, clients, hasOtherNetworks);
             var egress =
                     new NetworkEgress(env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget);
             var causes = new LocalCauses(explainer, spec);

@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.ServiceDirectory;
@@ -29,7 +30,6 @@ import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.platform.MemoryPlatform;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,11 +1,11 @@
 package io.dunlin.node.nat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.nat.probes.PathProber;
 import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.workers.DataPaths;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,5 +1,6 @@
 package io.dunlin.node.nat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.links.Link;
@@ -23,7 +24,6 @@ import io.dunlin.node.nat.traversal.NatReport;
 import io.dunlin.node.packet.NodeEncryption;
 import io.dunlin.node.packet.routes.RelayLimits;
 import io.dunlin.node.packet.workers.DataPaths;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

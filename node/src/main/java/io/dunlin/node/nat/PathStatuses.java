@@ -1,5 +1,6 @@
 package io.dunlin.node.nat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.node.PathStatus;
@@ -8,7 +9,6 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.nat.probes.PathProber;
 import io.dunlin.node.packet.path.PathMtus;
 import io.dunlin.node.packet.workers.DataPaths;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,11 +1,11 @@
 package io.dunlin.node.nat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.nat.probes.PathProber;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.AnnouncedPeer;

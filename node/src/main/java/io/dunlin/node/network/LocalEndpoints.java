@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -21,7 +22,6 @@ import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.capture.CaptureReader;
 import io.dunlin.node.packet.path.ExternalClients;
 import io.dunlin.node.packet.workers.Devices;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.edge.gateway.DefaultRoutes;
@@ -11,7 +12,6 @@ import io.dunlin.node.packet.workers.Devices;
 import io.dunlin.node.packet.workers.HostLoops;
 import io.dunlin.node.platform.NamespaceInfo;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.Route;

@@ -1,11 +1,11 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.sockets.NodeSockets;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

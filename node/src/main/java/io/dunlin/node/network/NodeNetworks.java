@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -9,7 +10,6 @@ import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.sockets.NodeSockets;
 import io.dunlin.node.packet.NodeEncryption;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.runtime.ShutdownSequence;
 import io.dunlin.node.state.NodeMembership;

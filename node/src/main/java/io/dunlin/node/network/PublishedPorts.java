@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
@@ -16,7 +17,6 @@ import io.dunlin.node.network.endpoints.Reservations;
 import io.dunlin.node.network.services.ServiceCatalog;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.packet.workers.HostLoops;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,12 +1,12 @@
 package io.dunlin.node.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.managers.Managers;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
@@ -8,7 +9,6 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.edge.host.EventLoop;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;

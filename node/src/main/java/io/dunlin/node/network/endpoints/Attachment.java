@@ -1,10 +1,10 @@
 package io.dunlin.node.network.endpoints;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.runtime.FacadeSlot;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.services.EndpointHealth;

@@ -1,9 +1,9 @@
 package io.dunlin.node.network.endpoints;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.edge.dns.NodeDns;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.services.Isolation;
 import java.util.Locale;

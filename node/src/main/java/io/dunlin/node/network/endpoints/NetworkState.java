@@ -1,11 +1,11 @@
 package io.dunlin.node.network.endpoints;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.packet.NodeRoutes;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.addresses.AddressAuthority;

@@ -2,9 +2,9 @@ package io.dunlin.node.network.endpoints;
 
 import static java.util.stream.Collectors.toMap;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.runtime.FacadeSlot;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

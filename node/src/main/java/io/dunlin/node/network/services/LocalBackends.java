@@ -1,5 +1,6 @@
 package io.dunlin.node.network.services;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.EndpointSpec;
@@ -8,7 +9,6 @@ import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.path.ExternalClients;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,5 +1,6 @@
 package io.dunlin.node.network.services;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Service;
 import io.dunlin.node.AccessPolicy;
@@ -8,7 +9,6 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.runtime.FacadeSlot;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

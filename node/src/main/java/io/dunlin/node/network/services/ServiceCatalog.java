@@ -1,5 +1,6 @@
 package io.dunlin.node.network.services;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServiceTable;
@@ -8,7 +9,6 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.network.endpoints.NetworkState;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.services.KnownServices;

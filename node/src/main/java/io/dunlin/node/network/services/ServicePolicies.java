@@ -1,5 +1,6 @@
 package io.dunlin.node.network.services;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.Table;
@@ -12,7 +13,6 @@ import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.packet.policy.OutsideClients;
 import io.dunlin.node.packet.policy.ServiceRules;
-import io.dunlin.node.runtime.GuardedBy;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
