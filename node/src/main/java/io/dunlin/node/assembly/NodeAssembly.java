@@ -248,7 +248,7 @@ public final class NodeAssembly {
                     (to, message) -> membership.member().ifPresent(member -> member.sendReliably(to, message)),
                     membership.newAuthenticator(),
                     entropy,
-                    task -> BlockingThreads.builder().name("dunlin-query-" + name).start(task),
+                    task -> BlockingThreads.builder().name("dunlin-peer-query-" + name).start(task),
                     errors);
             this.flows = new FlowReports(env, membership, networks, peerStatuses, recent, queries);
             this.explainer = new NodeExplainAdapter(

@@ -82,7 +82,7 @@ final class NodeCluster {
         this.updates = updates;
         this.managers = membership.managers().orElse(null);
         this.lostPeersThread = new Agent<>(
-                "lost peers", Agent.thread("dunlin-lost-peers-" + env.name()), _ -> {}, () -> {}, env.errors());
+                "lost peers", Agent.thread("dunlin-lost-peer-check-" + env.name()), _ -> {}, () -> {}, env.errors());
     }
 
     void start(LostPeers.Node forLostPeers, ClusterKeys.Node forKeys, PathProber.Node forProbes) throws IOException {

@@ -58,7 +58,7 @@ public final class CheckedGossip {
             wakeups.release();
         });
         this.thread = BlockingThreads.builder()
-                .name("dunlin-allocations-" + self)
+                .name("dunlin-allocation-check-" + self)
                 .unstarted(RestartingLoop.of(this::run, "checking gossip", errors));
     }
 

@@ -37,7 +37,7 @@ final class Pings {
             KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> Thread.ofPlatform().name("dunlin-ping").daemon().unstarted(task));
+            task -> Thread.ofPlatform().name("dunlin-gateway-ping").daemon().unstarted(task));
 
     Pings(Echo echo) {
         this.echo = echo;

@@ -136,7 +136,7 @@ public final class PathProber implements ProbeStage.Prober {
         this.errors = errors;
         this.discriminator = random.nextInt(1, Integer.MAX_VALUE);
         this.agent =
-                new Agent<>("probes", Agent.thread("dunlin-probes-" + name), this::handleResponse, () -> {}, errors);
+                new Agent<>("probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, errors);
     }
 
     /**

@@ -38,7 +38,7 @@ public final class RouteMonitor implements AutoCloseable {
      */
     public static RouteMonitor start(String endpoint, RouteRestorer restorer) {
         var monitor = new RouteMonitor(restorer);
-        BlockingThreads.builder().name("routes of " + endpoint).start(RestartingLoop.of(monitor::run));
+        BlockingThreads.builder().name("dunlin-route-monitor-" + endpoint).start(RestartingLoop.of(monitor::run));
         return monitor;
     }
 

@@ -214,7 +214,7 @@ public final class ClusterKeys {
 
     /** Returns a new single-threaded executor for running key rotation on the named node. */
     public static ScheduledThreadPoolExecutor thread(String name) {
-        return Agent.thread("dunlin-keys-" + name);
+        return Agent.thread("dunlin-key-rotation-" + name);
     }
 
     public void start() {

@@ -37,7 +37,7 @@ public final class GroupSnooper {
         this.sender = sender;
         this.nanoClock = nanoClock;
         this.agent =
-                new Agent<>("multicast groups", Agent.thread("dunlin-groups-" + node), this::apply, () -> {}, errors);
+                new Agent<>("multicast groups", Agent.thread("dunlin-multicast-snooper-" + node), this::apply, () -> {}, errors);
     }
 
     public void start() {

@@ -124,7 +124,7 @@ public final class ClusterMember implements AutoCloseable {
         // An application that keeps all carrier threads busy would starve a virtual thread.
         this.dispatcher = Thread.ofPlatform()
                 .daemon()
-                .name("dunlin-peers-" + gossip.config().name())
+                .name("dunlin-peer-updates-" + gossip.config().name())
                 .unstarted(RestartingLoop.of(() -> dispatch(learn)));
     }
 

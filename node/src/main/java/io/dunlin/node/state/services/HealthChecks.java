@@ -54,14 +54,14 @@ public final class HealthChecks {
      * scheduled.
      */
     public static ScheduledExecutorService scheduler(String node) {
-        ScheduledThreadPoolExecutor scheduler = Agent.thread("dunlin-health-" + node);
+        ScheduledThreadPoolExecutor scheduler = Agent.thread("dunlin-health-scheduler-" + node);
         scheduler.setRemoveOnCancelPolicy(true);
         return scheduler;
     }
 
     /** Returns an executor that runs each probe on a new virtual thread. */
     public static Executor probeExecutor() {
-        return task -> BlockingThreads.builder().name("dunlin-health").start(task);
+        return task -> BlockingThreads.builder().name("dunlin-health-check").start(task);
     }
 
     /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */

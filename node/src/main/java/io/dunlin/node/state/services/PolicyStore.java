@@ -127,7 +127,7 @@ public final class PolicyStore {
         }
         changes++;
         if (!hasWriter) {
-            BlockingThreads.builder().name("policy-store").start(RestartingLoop.of(this::writeUntilCurrent));
+            BlockingThreads.builder().name("dunlin-policy-writer").start(RestartingLoop.of(this::writeUntilCurrent));
             hasWriter = true;
         }
     }

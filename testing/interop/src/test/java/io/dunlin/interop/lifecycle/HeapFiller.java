@@ -33,8 +33,8 @@ public final class HeapFiller {
     private static Set<String> lastingThreads() {
         var names = new TreeSet<String>();
         Thread.getAllStackTraces().keySet().forEach(thread -> names.add(thread.getName()));
-        names.removeIf(
-                name -> !name.startsWith("dunlin-") || name.matches(".*(warm-up|trim|lookup|seed|dial|accept).*"));
+        names.removeIf(name -> !name.startsWith("dunlin-")
+                || name.matches(".*(warm-up|trim|lookup|seed|dial|accept|reconcile-service|policy-writer).*"));
         return names;
     }
 }
