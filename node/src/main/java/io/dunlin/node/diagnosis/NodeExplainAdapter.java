@@ -8,9 +8,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
-import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerEndpoint;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.Problem;
 import io.dunlin.node.diagnosis.explain.EspCounts;
@@ -180,16 +178,6 @@ public record NodeExplainAdapter(
     }
 
     @Override
-    public Optional<PeerStatus> peer(String peer) {
-        return nodes.find(peer);
-    }
-
-    @Override
-    public Optional<String> outage(String peer) {
-        return paths.outage(peer);
-    }
-
-    @Override
     public Optional<String> nodeCalled(String text) {
         var names = new HashMap<String, String>();
         nodes.hostAddresses().forEach((address, peer) -> names.put(address.toString(), peer));
@@ -207,7 +195,7 @@ public record NodeExplainAdapter(
         }
         return peer.equals(name())
                 ? Optional.of(paths.localAddress())
-                : peer(peer).map(status -> status.path().vtep());
+                : nodes.find(peer).map(status -> status.path().vtep());
     }
 
     @Override
@@ -218,26 +206,6 @@ public record NodeExplainAdapter(
     @Override
     public CompletableFuture<Bytes> ask(String peer, Bytes query, Duration timeout) {
         return queries.ask(peer, PeerQueries.Topic.EXPLAIN, query, timeout);
-    }
-
-    @Override
-    public Optional<PathStatus> path(String peer) {
-        return paths.find(peer);
-    }
-
-    @Override
-    public Optional<PathStatus> ping(String peer, Duration timeout) throws InterruptedException {
-        return paths.ping(peer, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Duration> probe(String peer, int size) {
-        return paths.probe(peer, size);
-    }
-
-    @Override
-    public int pathMtu(String peer) {
-        return paths.pathMtu(peer);
     }
 
     @Override

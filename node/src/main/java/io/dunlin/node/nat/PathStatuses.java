@@ -54,6 +54,7 @@ public record PathStatuses(
         return prober.paths().get(peer);
     }
 
+    /** Sends a probe, unpadded if the size is 0, on the direct path. The caller must cancel the result. */
     public CompletableFuture<Duration> probe(String peer, int size) {
         return prober.ping(peer, size);
     }
@@ -137,6 +138,7 @@ public record PathStatuses(
                 : Optional.empty();
     }
 
+    /** Returns the size in bytes to which the data path limits its packets to a node, or a huge number. */
     public int pathMtu(String peer) {
         synchronized (lock) {
             IpAddress vtep = peers.vtepOf(peer);

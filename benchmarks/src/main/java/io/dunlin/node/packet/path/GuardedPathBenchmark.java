@@ -3,6 +3,7 @@ package io.dunlin.node.packet.path;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.packet.policy.Guards;
+import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.node.state.identity.IdentityTable;
 import io.dunlin.testkit.Frames;
@@ -70,9 +71,11 @@ public class GuardedPathBenchmark {
         var counters = new Counters();
         var limit = new IcmpErrorLimit();
         var services = new ServiceStage(ServiceFlows.none().with(guards()), counters, limit);
-        outbound = new OutboundPath(outboundBatch, 0, socket, esp, services, counters, limit, new PathMtus(), null);
+        var transit = Transit.unused(socket, counters);
+        outbound = new OutboundPath(
+                outboundBatch, 0, socket, transit, esp, services, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
-        inbound = new InboundPath(inboundBatch, 0, socket, esp, services, counters, limit, probes);
+        inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, services, counters, limit, probes);
         table = ForwardingTable.empty().with(edit -> {
             edit.putNetwork(new ForwardingTable.Network(VNI, 1450, false, null, null));
             edit.putRoute(VNI, IpAddress.parse(SERVER), new Route.Local(device, Frames.macOf(SERVER)));

@@ -1,6 +1,7 @@
 package io.dunlin.node.packet.path;
 
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.multicast.GroupDirectory;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.testkit.Frames;
@@ -99,9 +100,11 @@ public class MulticastPathBenchmark {
         var esp = new EspContexts();
         var limit = new IcmpErrorLimit();
         var services = new ServiceStage(ServiceFlows.none(), counters, limit);
-        outbound = new OutboundPath(outboundBatch, 0, socket, esp, services, counters, limit, new PathMtus(), null);
+        var transit = Transit.unused(socket, counters);
+        outbound = new OutboundPath(
+                outboundBatch, 0, socket, transit, esp, services, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
-        inbound = new InboundPath(inboundBatch, 0, socket, esp, services, counters, limit, probes);
+        inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, services, counters, limit, probes);
         inbound.enableMulticast(outbound.enableMulticast(new MulticastStage.Shared(directory.table(), (_, _) -> {})));
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.lb.Backend;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.services.ServedNetworks;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
@@ -111,9 +112,11 @@ public class ServedPathBenchmark {
         var limit = new IcmpErrorLimit();
         var stage = new ServiceStage(new ServiceFlows(flows, services, networks), counters, limit);
         var esp = new EspContexts();
-        outbound = new OutboundPath(outboundBatch, 0, socket, esp, stage, counters, limit, new PathMtus(), null);
+        var transit = Transit.unused(socket, counters);
+        outbound = new OutboundPath(
+                outboundBatch, 0, socket, transit, esp, stage, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
-        inbound = new InboundPath(inboundBatch, 0, socket, esp, stage, counters, limit, probes);
+        inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, stage, counters, limit, probes);
         isInOrder = true;
         for (int n = 0; n < count; n += BATCH) {
             int first = next;

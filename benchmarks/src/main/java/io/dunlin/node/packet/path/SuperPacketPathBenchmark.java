@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
@@ -70,9 +71,11 @@ public class SuperPacketPathBenchmark {
         var counters = new Counters();
         var limit = new IcmpErrorLimit();
         var services = new ServiceStage(ServiceFlows.none(), counters, limit);
-        outbound = new OutboundPath(outboundBatch, 0, socket, esp, services, counters, limit, new PathMtus(), null);
+        var transit = Transit.unused(socket, counters);
+        outbound = new OutboundPath(
+                outboundBatch, 0, socket, transit, esp, services, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
-        inbound = new InboundPath(inboundBatch, 0, socket, esp, services, counters, limit, probes);
+        inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, services, counters, limit, probes);
         table = ForwardingTable.empty().with(edit -> {
             var vni = new Vni(VNI);
             edit.putNetwork(new ForwardingTable.Network(vni, 1450, false, null, null));

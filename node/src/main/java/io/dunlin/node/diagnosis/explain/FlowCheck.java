@@ -83,7 +83,7 @@ final class FlowCheck {
     private boolean isEncrypted() {
         return !isLocal()
                 && (flow.source().network().isEncrypted()
-                        || node.path(peer)
+                        || node.paths().find(peer)
                                 .filter(path -> path.kind() != PathStatus.Kind.DIRECT)
                                 .isPresent());
     }
@@ -137,7 +137,7 @@ final class FlowCheck {
     }
 
     private void addSilentPath(PathCheck check, Reply<BackendAnswer> reply) {
-        PeerStatus status = node.peer(peer).orElse(null);
+        PeerStatus status = node.nodes().find(peer).orElse(null);
         PathStatus path = check.path();
         InetSocketAddress address = path == null || path.kind() != PathStatus.Kind.DIRECT ? null : path.address();
         boolean isUp = reply.hasResponded()

@@ -5,9 +5,9 @@ import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
-import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerEndpoint;
-import io.dunlin.node.PeerStatus;
+import io.dunlin.node.nat.PathStatuses;
+import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.state.identity.Identity;
@@ -57,10 +57,7 @@ public interface NodeView {
 
     // Other nodes.
 
-    Optional<PeerStatus> peer(String node);
-
-    /** Says that a node is down, suspected or without a working path, if that is known. Takes no lock of the node. */
-    Optional<String> outage(String node);
+    PeerStatuses nodes();
 
     /** Returns the legal name of the node, which may be this one, that has the given name or underlay address. */
     Optional<String> nodeCalled(String nameOrAddress);
@@ -76,16 +73,7 @@ public interface NodeView {
 
     // Paths and keys.
 
-    Optional<PathStatus> path(String node);
-
-    /** Probes a path of any kind, and returns it if the node responded. */
-    Optional<PathStatus> ping(String node, Duration timeout) throws InterruptedException;
-
-    /** Sends a probe, unpadded if the size is 0, on the direct path. The caller must cancel the result. */
-    CompletableFuture<Duration> probe(String node, int size);
-
-    /** Returns the size in bytes to which the data path limits its packets to a node, or a huge number. */
-    int pathMtu(String node);
+    PathStatuses paths();
 
     /** Returns the UDP port of this node's data path. */
     int dataPathPort();

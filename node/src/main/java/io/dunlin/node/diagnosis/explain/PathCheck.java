@@ -43,19 +43,19 @@ record PathCheck(@Nullable PathStatus path, boolean isAnswered, int sent, int ar
             PathStatus path = null;
             int size = 0;
             for (int round = 0; round < ROUNDS; round++) {
-                path = node.path(peer).orElse(null);
+                path = node.paths().find(peer).orElse(null);
                 if (path == null || path.kind() != PathStatus.Kind.DIRECT) {
-                    Optional<PathStatus> answered = node.ping(peer, ROUND.multipliedBy(ROUNDS - round));
+                    Optional<PathStatus> answered = node.paths().ping(peer, ROUND.multipliedBy(ROUNDS - round));
                     return new PathCheck(answered.orElse(path), answered.isPresent(), 0, 0);
                 }
-                size = Math.min(Math.min(maxPacket, MAX_PROBE), node.pathMtu(peer));
-                var large = new Probe(size, node.probe(peer, size));
+                size = Math.min(Math.min(maxPacket, MAX_PROBE), node.paths().pathMtu(peer));
+                var large = new Probe(size, node.paths().probe(peer, size));
                 probes.add(large);
                 if (answered(probes).findAny().isPresent()) {
                     PathProber.commonMtusBelow(size)
-                            .forEach(each -> probes.add(new Probe(each, node.probe(peer, each))));
+                            .forEach(each -> probes.add(new Probe(each, node.paths().probe(peer, each))));
                 }
-                probes.add(new Probe(0, node.probe(peer, 0)));
+                probes.add(new Probe(0, node.paths().probe(peer, 0)));
                 Futures.awaitUpTo(large.roundTrip(), ROUND);
                 if (largest(probes) >= size) {
                     break;

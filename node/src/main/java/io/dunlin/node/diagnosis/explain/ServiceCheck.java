@@ -148,7 +148,7 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
     }
 
     private boolean isDown(String peer) {
-        return node.peer(peer)
+        return node.nodes().find(peer)
                 .filter(status -> status.state() == PeerStatus.State.FAILED)
                 .isPresent();
     }

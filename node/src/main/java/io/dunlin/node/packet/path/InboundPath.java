@@ -93,19 +93,6 @@ public final class InboundPath {
     private final int[] toBalanceVni;
     private int toBalanceCount;
 
-    /** Creates an inbound path that only peers on direct paths can reach. */
-    public InboundPath(
-            PacketBatch batch,
-            int worker,
-            UdpBatchSocket underlay,
-            EspContexts esp,
-            ServiceStage services,
-            Counters counters,
-            IcmpErrorLimit icmpErrors,
-            ProbeStage probes) {
-        this(batch, worker, underlay, Transit.unused(underlay, counters), esp, services, counters, icmpErrors, probes);
-    }
-
     /**
      * Creates the inbound path of one worker.
      *

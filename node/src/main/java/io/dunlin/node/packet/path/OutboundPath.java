@@ -100,30 +100,6 @@ public final class OutboundPath {
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
 
-    /** Creates an outbound path that reaches every peer directly. */
-    public OutboundPath(
-            PacketBatch batch,
-            int worker,
-            UdpBatchSocket underlay,
-            EspContexts esp,
-            ServiceStage services,
-            Counters counters,
-            IcmpErrorLimit icmpErrors,
-            PathMtus mtus,
-            @Nullable GatewayDns names) {
-        this(
-                batch,
-                worker,
-                underlay,
-                Transit.unused(underlay, counters),
-                esp,
-                services,
-                counters,
-                icmpErrors,
-                mtus,
-                names);
-    }
-
     /**
      * Creates the outbound path of one worker.
      *

@@ -2,7 +2,6 @@ package io.dunlin.node.reconcile.loops;
 
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -97,18 +96,11 @@ public final class EndpointReconciler implements ResourceReconciler {
         }
     }
 
-    /** Detaches the endpoint. This can fail if the device was deleted with its namespace. */
     private void detach() {
         ResourceFactory.Handle handle = attached;
         attached = null;
         namespace = Optional.empty();
-        if (handle != null) {
-            try {
-                handle.close();
-            } catch (IOException e) {
-                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
-            }
-        }
+        retries.close(handle);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.dunlin.node.reconcile.loops;
 
 import io.dunlin.gossip.log.PrintableLog;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -64,12 +63,6 @@ public final class PortReconciler implements ResourceReconciler {
     private void close() {
         ResourceFactory.Handle handle = open;
         open = null;
-        if (handle != null) {
-            try {
-                handle.close();
-            } catch (IOException e) {
-                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
-            }
-        }
+        retries.close(handle);
     }
 }

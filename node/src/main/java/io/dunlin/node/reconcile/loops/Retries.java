@@ -74,6 +74,17 @@ final class Retries {
         reason = now;
     }
 
+    /** Removes the resource, if there is one. A failure is only logged: a device may have gone with its namespace. */
+    void close(ResourceFactory.@Nullable Handle handle) {
+        try {
+            if (handle != null) {
+                handle.close();
+            }
+        } catch (IOException e) {
+            LOG.warn(log, resourceName + " was not fully cleaned up: " + e.getMessage());
+        }
+    }
+
     /** Returns why the last attempt failed, or empty if it succeeded. Thread-safe. */
     Optional<String> reason() {
         return Optional.ofNullable(reason);

@@ -1,7 +1,5 @@
 package io.dunlin.node.reconcile.loops;
 
-import io.dunlin.gossip.log.PrintableLog;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a service as soon as its virtual IPs can be allocated. */
 public final class ServiceReconciler implements ResourceReconciler {
-    private static final PrintableLog LOG = PrintableLog.of(ServiceReconciler.class);
-
-    private final String name;
     private final Retries retries;
-    private final Consumer<String> log;
     private volatile ResourceFactory.@Nullable Handle offered;
 
     /**
@@ -22,9 +16,7 @@ public final class ServiceReconciler implements ResourceReconciler {
      * @param log receives a log line for each change
      */
     public ServiceReconciler(String name, ResourceFactory factory, Consumer<String> log) {
-        this.name = "service " + name;
-        this.retries = new Retries(this.name, factory, log);
-        this.log = log;
+        this.retries = new Retries("service " + name, factory, log);
     }
 
     @Override
@@ -49,12 +41,6 @@ public final class ServiceReconciler implements ResourceReconciler {
     public void remove() {
         ResourceFactory.Handle handle = offered;
         offered = null;
-        if (handle != null) {
-            try {
-                handle.close();
-            } catch (IOException e) {
-                LOG.warn(log, name + " was not fully cleaned up: " + e.getMessage());
-            }
-        }
+        retries.close(handle);
     }
 }
