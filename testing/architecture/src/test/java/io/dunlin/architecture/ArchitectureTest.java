@@ -20,110 +20,19 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that dependencies point one way: cli → daemon → runners → swarm → node and cluster, node → vxlan-core, and
- * inside vxlan-core stages → io → packets → wire formats. The modules gossip and ipam have no dependencies of ours. The
- * subpackages of node are layered as well. Each rule has been seen to fail (docs/adr/0003).
+ * inside vxlan-core stages → io → packets → wire formats. The modules gossip and ipam have no dependencies of ours.
+ * {@link NodeArchitectureTest} checks the inside of node. Each rule has been seen to fail (docs/adr/0003).
  */
 class ArchitectureTest {
-    private static final String NODE = "io.dunlin.node";
-
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
             .importPackages("io.dunlin");
-
-    /** The subpackages of node that each subpackage may use, in addition to {@code background} and the value types. */
-    private static final Map<String, Set<String>> SUBPACKAGES = Map.ofEntries(
-            Map.entry("addresses", Set.of("local", "peers", "records")),
-            Map.entry("background", Set.of()),
-            Map.entry("capture", Set.of()),
-            Map.entry("explain", Set.of("host", "identity", "policy", "probes", "queries", "records", "services")),
-            Map.entry("gateway", Set.of("host")),
-            Map.entry("host", Set.of()),
-            Map.entry("identity", Set.of("managers", "peers", "records")),
-            Map.entry("keys", Set.of("workers")),
-            Map.entry("local", Set.of()),
-            Map.entry("managers", Set.of("addresses", "peers", "records")),
-            Map.entry("mesh", Set.of("host")),
-            Map.entry("flows", Set.of("identity", "peers", "policy", "queries", "records")),
-            Map.entry("multicast", Set.of("peers", "records")),
-            Map.entry("names", Set.of()),
-            Map.entry("nat", Set.of("peers", "records", "routes", "traversal", "workers")),
-            Map.entry("path", Set.of("capture", "flows", "multicast", "names", "policy", "routes", "transit")),
-            Map.entry("peers", Set.of("platform", "records")),
-            Map.entry("platform", Set.of()),
-            Map.entry("policy", Set.of("identity")),
-            Map.entry("queries", Set.of("records")),
-            Map.entry("probes", Set.of("path", "peers", "records")),
-            Map.entry("reconcile", Set.of("upkeep")),
-            Map.entry("records", Set.of()),
-            Map.entry("routes", Set.of()),
-            Map.entry("services", Set.of("local", "managers", "path", "peers", "platform", "records")),
-            Map.entry("traversal", Set.of("routes")),
-            Map.entry("transit", Set.of("routes")),
-            Map.entry("upkeep", Set.of()),
-            Map.entry(
-                    "workers",
-                    Set.of(
-                            "capture",
-                            "flows",
-                            "host",
-                            "identity",
-                            "multicast",
-                            "names",
-                            "path",
-                            "platform",
-                            "policy",
-                            "routes",
-                            "transit")));
-
-    /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
-    private static final Set<String> ASSEMBLY = Set.of(
-            "ShutdownSequence",
-            "Endpoint",
-            "EndpointGuards",
-            "EndpointMulticast",
-            "EndpointNames",
-            "EndpointRoutes",
-            "IsolatedEndpoints",
-            "LocalBackends",
-            "MulticastGroups",
-            "NodeKeyAdapter",
-            "NetworkEgress",
-            "NetworkPolicies",
-            "NetworkPorts",
-            "NetworkRemotes",
-            "NetworkServices",
-            "NetworkUpkeep",
-            "NodeCluster",
-            "NodeContext",
-            "NodeExplainAdapter",
-            "NodeFlows",
-            "NodeLostPeersAdapter",
-            "NodeMulticast",
-            "NodeNetworks",
-            "NodeProblems",
-            "NetworkPeers",
-            "NodePaths",
-            "NodePeers",
-            "NodeSockets",
-            "NodeTraversal",
-            "OverlayNetwork",
-            "OverlayNode",
-            "PacketCapture",
-            "OverlayService",
-            "NodeProbeAdapter",
-            "RemoteEndpoint",
-            "ServedPort",
-            "WorkloadEndpoints");
 
     /** The classes of {@code io.dunlin.swarm} that assemble its subpackages. */
     private static final Set<String> ASSEMBLY_IN_SWARM =
@@ -427,59 +336,22 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Assigns one slice to each package, and a second one to the assembling classes of node and swarm. */
+    /** Assigns one slice to each package, and a second one to the assembling classes of swarm. */
     private static final class PackagesAndAssemblies implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return isAssembly(type) || ASSEMBLY_IN_SWARM.contains(type.getName().split("\\$", -1)[0])
+            if (type.getPackageName().equals("io.dunlin.node")) {
+                return SliceIdentifier.ignore(); // NodeArchitectureTest checks the cycles through this package.
+            }
+            return ASSEMBLY_IN_SWARM.contains(type.getName().split("\\$", -1)[0])
                     ? SliceIdentifier.of("assembly of " + type.getPackageName())
                     : SliceIdentifier.of(type.getPackageName());
         }
 
         @Override
         public String getDescription() {
-            return "packages, and the assemblies of io.dunlin.node and io.dunlin.swarm";
+            return "packages, and the assembly of io.dunlin.swarm";
         }
-    }
-
-    private static boolean isAssembly(JavaClass type) {
-        JavaClass outermost = type;
-        while (outermost.getEnclosingClass().isPresent()) {
-            outermost = outermost.getEnclosingClass().get();
-        }
-        return outermost.getPackageName().equals(NODE) && ASSEMBLY.contains(outermost.getSimpleName());
-    }
-
-    @Test
-    void theSubpackagesOfNodeAreLayered() {
-        Set<String> seen = CLASSES.stream()
-                .map(JavaClass::getPackageName)
-                .filter(name -> name.startsWith(NODE + "."))
-                .map(name -> name.substring(NODE.length() + 1))
-                .collect(Collectors.toSet());
-        assertThat(seen).isEqualTo(SUBPACKAGES.keySet());
-        SUBPACKAGES.forEach((subpackage, others) -> {
-            var allowed = new ArrayList<>(List.of(NODE, NODE + "." + subpackage, NODE + ".background"));
-            others.forEach(other -> allowed.add(NODE + "." + other));
-            noClasses()
-                    .that(resideInAPackage(NODE + "." + subpackage))
-                    .should()
-                    .dependOnClassesThat(
-                            resideInAPackage(NODE + "..").and(not(resideInAnyPackage(allowed.toArray(String[]::new)))))
-                    .check(CLASSES);
-        });
-    }
-
-    @Test
-    void noSubpackageUsesTheAssembly() {
-        assertThat(CLASSES.stream().filter(ArchitectureTest::isAssembly).map(JavaClass::getSimpleName))
-                .containsAll(ASSEMBLY);
-        noClasses()
-                .that(resideInAPackage(NODE + ".*.."))
-                .and(not(resideInAPackage(NODE + ".reconcile"))) // It drives an assembled node from above.
-                .should()
-                .dependOnClassesThat(DescribedPredicate.describe("assemble the node", ArchitectureTest::isAssembly))
-                .check(CLASSES);
     }
 
     @Test
