@@ -47,6 +47,21 @@ class OverlayNodeTest {
     }
 
     @Test
+    void aLookupReturnsTheInstanceThatWasCreated() throws IOException {
+        try (var node = start("west", "127.0.7.1")) {
+            var network = node.network(backend());
+            var endpoint = network.attach(EndpointSpec.named("web.1").inMemory());
+            var remote = network.remote(RemoteSpec.named("db").address("10.0.0.9").vtep("127.0.7.2"));
+            var service = network.service(ServiceSpec.named("web"));
+
+            assertThat(node.networks().getFirst()).isSameAs(network);
+            assertThat(network.endpoints().getFirst()).isSameAs(endpoint);
+            assertThat(network.remotes().getFirst()).isSameAs(remote);
+            assertThat(network.services().own("web")).containsSame(service);
+        }
+    }
+
+    @Test
     void twoNodesWithAnEncryptedNetworkAndKeys() throws Exception {
         try (var west = start("west", "127.0.7.1");
                 var east = start("east", "127.0.7.2")) {

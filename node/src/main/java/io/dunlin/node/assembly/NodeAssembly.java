@@ -299,12 +299,15 @@ public final class NodeAssembly {
         int mtu = config.underlayMtu() != 0
                 ? config.underlayMtu()
                 : Math.min(platform.underlayMtu(dataPath), MAX_PACKET_SIZE); // a loopback interface reports 65,536
+        LongSupplier wallClock = System::currentTimeMillis;
         var errors = new ErrorLog(config.name(), nanoClock);
         return new NodeEnvironment(
-                config, dataPath, reachedAt, mtu, platform, nanoClock, System::currentTimeMillis, ENTROPY.get(), errors);
+                config, dataPath, reachedAt, mtu, platform, nanoClock, wallClock, ENTROPY.get(), errors);
     }
 
-    /** Reads the stored policies. Clusters are distinguished only by their gossip label, and by being a swarm or not. */
+    /**
+     * Reads the stored policies. Clusters are distinguished only by their gossip label, and by being a swarm or not.
+     */
     private static PolicyStore loadPolicies(NodeConfig config, NodeOptions options, boolean isInSwarm)
             throws IOException {
         GossipConfig gossip = config.gossip();
@@ -326,7 +329,8 @@ public final class NodeAssembly {
     /** Creates the parts of one network, from its complete specification. */
     private AttachedNetwork assemble(NetworkSpec spec) {
         synchronized (lock) {
-            var state = new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
+            var state =
+                    new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
             var reservations = new Reservations(lock, membership, state);
             var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
             var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
@@ -373,8 +377,8 @@ public final class NodeAssembly {
     }
 
     /**
-     * Returns whether this node or a peer listens on this free port, for gossip or for the data path. Like the configured
-     * ports, it is closed to egress.
+     * Returns whether this node or a peer listens on this free port, for gossip or for the data path. Like the
+     * configured ports, it is closed to egress.
      */
     public boolean isFreePortInUse(int port) {
         return PortSearch.isInFreeRange(port)

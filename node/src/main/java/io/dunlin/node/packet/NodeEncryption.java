@@ -151,8 +151,8 @@ public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
             // Format each association separately, because several VTEPs can have the same underlay address.
             SecurityAssociations all = associations();
             Stream<SecurityAssociations> outbound = all.outbound().stream()
-                    .map(each ->
-                            new SecurityAssociations.Outbound(underlayAddress.apply(each.vtep()), each.port(), each.sa()))
+                    .map(each -> new SecurityAssociations.Outbound(
+                            underlayAddress.apply(each.vtep()), each.port(), each.sa()))
                     .map(each -> new SecurityAssociations(List.of(each), List.of()));
             Stream<SecurityAssociations> inbound = all.inbound().stream()
                     .map(each -> new SecurityAssociations.Inbound(underlayAddress.apply(each.vtep()), each.sa()))

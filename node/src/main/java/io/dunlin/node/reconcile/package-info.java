@@ -7,8 +7,8 @@
  *       {@link io.dunlin.node.reconcile.Origin}, so that one source does not remove resources added by another.
  *   <li>{@link io.dunlin.node.reconcile.NetworkReconciler} computes the {@link io.dunlin.node.reconcile.StateDiff},
  *       removes obsolete resources and joins the missing networks. If that fails, it restores the previous state.
- *   <li>{@link io.dunlin.node.reconcile.loops.ReconcileLoop} creates each new endpoint, service and port in the background, and
- *       retries until it succeeds.
+ *   <li>{@link io.dunlin.node.reconcile.loops.ReconcileLoop} creates each new endpoint, service and port in the
+ *       background, and retries until it succeeds.
  * </ol>
  */
 @NullMarked

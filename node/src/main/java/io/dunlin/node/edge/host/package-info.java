@@ -1,5 +1,6 @@
 /**
- * The event loops for the node's kernel sockets. These sockets carry published-port traffic and workload egress traffic.
+ * The event loops for the node's kernel sockets. These sockets carry published-port traffic and workload egress
+ * traffic.
  */
 @NullMarked
 package io.dunlin.node.edge.host;

@@ -22,29 +22,28 @@ import org.jspecify.annotations.Nullable;
  *       service's virtual IPs in ingress mode, or the local backends in host mode.
  *   <li>This class accepts the connection on a kernel socket. If it comes from a trusted load balancer, a
  *       {@link BalancerConnection} first reads the client's address from the PROXY protocol header.
- *   <li>{@link IngressEndpoint} opens a second connection to the next target, through the user-space TCP stack of the node's
- *       ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that address is
- *       unusable in the overlay; then it is the ingress endpoint's address. If the client's previous connection from that
- *       port is still closing, the new one waits as a {@link WaitingClient}.
+ *   <li>{@link IngressEndpoint} opens a second connection to the next target, through the user-space TCP stack of the
+ *       node's ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that
+ *       address is unusable in the overlay; then it is the ingress endpoint's address. If the client's previous
+ *       connection from that port is still closing, the new one waits as a {@link WaitingClient}.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
  *       after an optional PROXY header for the backend. If the backend does not respond to the client's address within
  *       a second, or refuses the connection, it reconnects from the ingress endpoint's address.
- *   <li>A worker takes the stack's packets through {@link io.dunlin.node.packet.path.OutboundPath}, where only the ingress
- *       endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the
+ *   <li>A worker takes the stack's packets through {@link io.dunlin.node.packet.path.OutboundPath}, where only the
+ *       ingress endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the
  *       {@link io.dunlin.lb.Balancer} selects a backend and rewrites the destination. The packet goes to a local
  *       device, or over VXLAN to the backend's node.
- *   <li>On that node, {@link io.dunlin.node.packet.path.InboundPath} finds no endpoint for the source address.
- *       {@code ClientStage} accepts the packet if it is addressed to a backend, and records which VTEP the flow came
- *       from.
+ *   <li>On that node, {@link io.dunlin.node.packet.path.InboundPath} finds no endpoint for the source address. {@code
+ *       ClientStage} accepts the packet if it is addressed to a backend, and records which VTEP the flow came from.
  *   <li>The backend replies to the client's address. {@code ClientStage} looks up the flow and routes the reply to the
  *       recorded VTEP.
  *   <li>Back on the ingress node, the balancer restores the virtual IP as the source, the packet is delivered to the
  *       ingress endpoint, and the relay writes its payload to the client.
  * </ol>
  *
- * <p>A connection from the ingress endpoint's own address is ordinary overlay traffic, and does not need
- * {@code ClientStage}. This class is confined to the thread of its {@link EventLoop}, which on Linux is the worker
- * of step 5, so no method may block.
+ * <p>A connection from the ingress endpoint's own address is ordinary overlay traffic, and does not need {@code
+ * ClientStage}. This class is confined to the thread of its {@link EventLoop}, which on Linux is the worker of step 5,
+ * so no method may block.
  */
 final class TcpPort extends HostPort implements EventLoop.Handler {
     private static final int BACKLOG = 1024;

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages this node's endpoints in a network as backends, and announces each change of their services, readiness, health
- * or drain state. {@code NetworkServices} documents the operations. Thread-safe.
+ * Manages this node's endpoints in a network as backends, and announces each change of their services, readiness,
+ * health or drain state. {@code NetworkServices} documents the operations. Thread-safe.
  */
 public final class LocalBackends {
     /** The maximum number of expected services. It leaves space for the service of the endpoint's specification. */

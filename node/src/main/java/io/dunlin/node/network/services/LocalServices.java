@@ -176,8 +176,9 @@ public final class LocalServices {
     private Announced create(ServiceSpec requested, NameInNetwork name) throws IOException {
         boolean isVip = requested.mode() == Service.Mode.VIP;
         String holder = HolderNames.ofVips(requested.name());
+        // The allocation may block, so it precedes the change.
         List<IpAddress> vips =
-                isVip ? membership.addresses().attach(network.name(), holder, requested.vips()) : List.of(); // may block
+                isVip ? membership.addresses().attach(network.name(), holder, requested.vips()) : List.of();
         try {
             synchronized (lock) {
                 try (var _ = lock.change()) {
