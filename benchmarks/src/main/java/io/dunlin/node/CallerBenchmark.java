@@ -3,10 +3,10 @@ package io.dunlin.node;
 import io.dunlin.benchmarks.MayAllocate;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.node.records.EndpointRecord;
-import io.dunlin.node.records.NodeRecord;
-import io.dunlin.node.records.RowKey;
-import io.dunlin.node.records.ServiceRole;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -62,11 +62,13 @@ public class CallerBenchmark {
                 .subnet("10.0.0.0/16")
                 .subnet("fd00:a::/64"));
         var addresses = new ArrayList<IpAddress>();
-        node.context().change(() -> {
-            for (int host = 1; host <= NODES; host++) {
-                announce(host, addresses);
+        synchronized (node.parts().lock) {
+            try (var _ = node.parts().lock.change()) {
+                for (int host = 1; host <= NODES; host++) {
+                    announce(host, addresses);
+                }
             }
-        });
+        }
         Collections.shuffle(addresses, new Random(1));
         clients = addresses.stream()
                 .map(address -> new InetSocketAddress(address.toInetAddress(), 49_152))
@@ -87,7 +89,9 @@ public class CallerBenchmark {
     }
 
     private void put(String table, String key, Bytes value, String owner) {
-        node.context().peers().put(new Row(table, key, value, owner, 1, 1));
+        synchronized (node.parts().lock) {
+            node.parts().peers.put(new Row(table, key, value, owner, 1, 1));
+        }
     }
 
     @TearDown

@@ -6,10 +6,10 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
-import io.dunlin.node.records.EndpointRecord;
-import io.dunlin.node.records.NodeRecord;
-import io.dunlin.node.records.RowKey;
-import io.dunlin.node.records.ServiceRole;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -53,11 +53,13 @@ public class ScrapeBenchmark {
         OverlayNetwork network =
                 node.network(NetworkSpec.named("backend").vni(BACKEND.value()).subnet("10.0.0.0/16"));
         network.service(ServiceSpec.named("web").vip("10.0.255.1"));
-        node.context().change(() -> {
-            for (int host = 1; host <= NODES; host++) {
-                announce(host);
+        synchronized (node.parts().lock) {
+            try (var _ = node.parts().lock.change()) {
+                for (int host = 1; host <= NODES; host++) {
+                    announce(host);
+                }
             }
-        });
+        }
         int known = network.peers().count();
         if (known != NODES * ENDPOINTS) {
             throw new IllegalStateException("expected " + NODES * ENDPOINTS + " remote endpoints, found " + known);
@@ -77,7 +79,9 @@ public class ScrapeBenchmark {
     }
 
     private void put(String table, String key, Bytes value, String owner) {
-        node.context().peers().put(new Row(table, key, value, owner, 1, 1));
+        synchronized (node.parts().lock) {
+            node.parts().peers.put(new Row(table, key, value, owner, 1, 1));
+        }
     }
 
     @TearDown

@@ -8,13 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,7 @@ class GossipingNodesTest {
     }
 
     private static ClusterMember memberOf(OverlayNode node) {
-        return Objects.requireNonNull(node.context().member());
+        return node.parts().membership.member().orElseThrow();
     }
 
     private static Endpoint attach(OverlayNetwork network, String name, String address) throws IOException {

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.Row;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
-import io.dunlin.node.identity.Identities;
-import io.dunlin.node.identity.Identity;
-import io.dunlin.node.peers.GossipedPeers;
-import io.dunlin.node.peers.PeerVteps;
-import io.dunlin.node.records.EndpointRecord;
-import io.dunlin.node.records.NodeRecord;
-import io.dunlin.node.records.RowKey;
-import io.dunlin.node.records.ServiceRole;
-import io.dunlin.node.services.KnownServices;
+import io.dunlin.node.state.identity.Identities;
+import io.dunlin.node.state.identity.Identity;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.PeerVteps;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.Cidr;
@@ -100,14 +100,9 @@ class IdentitiesPropertyTest {
         private ForwardingTable routes = ForwardingTable.empty();
 
         Node() {
-            NetworkSpec network = NetworkSpec.named("net");
             services.watchOwnEndpoints(identities);
             peers.opened(VNI, this);
-            identities.opened(
-                    VNI,
-                    this,
-                    (endpoint, node, names, labels, addresses, isGranted) ->
-                            new Caller(endpoint, node, network, names, labels, addresses, isGranted));
+            identities.opened(NetworkSpec.named("net").vni(VNI.value()), this, Caller::new);
         }
 
         @Override

@@ -6,7 +6,7 @@ import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.node.multicast.Receivers;
+import io.dunlin.node.state.multicast.Receivers;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
@@ -91,8 +91,8 @@ class MulticastTest {
     static void awaitVteps(OverlayNetwork network, String group, int count) {
         IpAddress address = IpAddress.parse(group);
         await(() -> {
-            Receivers receivers = network.node()
-                    .multicast()
+            Receivers receivers = network.parts()
+                    .multicast
                     .directory()
                     .table()
                     .receivers(network.vni().value(), address.high(), address.low());

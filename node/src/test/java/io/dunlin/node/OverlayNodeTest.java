@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig.SocketKind;
-import io.dunlin.node.path.Associations;
+import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
@@ -44,6 +44,21 @@ class OverlayNodeTest {
         return Ipv4Packet.of(from, to)
                 .carrying(Transport.udp(1, 2, payload(length)))
                 .bytes();
+    }
+
+    @Test
+    void aLookupReturnsTheInstanceThatWasCreated() throws IOException {
+        try (var node = start("west", "127.0.7.1")) {
+            var network = node.network(backend());
+            var endpoint = network.attach(EndpointSpec.named("web.1").inMemory());
+            var remote = network.remote(RemoteSpec.named("db").address("10.0.0.9").vtep("127.0.7.2"));
+            var service = network.service(ServiceSpec.named("web"));
+
+            assertThat(node.networks().getFirst()).isSameAs(network);
+            assertThat(network.endpoints().getFirst()).isSameAs(endpoint);
+            assertThat(network.remotes().getFirst()).isSameAs(remote);
+            assertThat(network.services().own("web")).containsSame(service);
+        }
     }
 
     @Test

@@ -5,7 +5,7 @@ import static io.dunlin.testkit.Await.await;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.state.records.NodeRecord;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +26,7 @@ class SnapshotRestoreTest {
 
     /** Returns the path key of node b, as the given node has learned it. */
     private static Optional<Bytes> announcedKey(OverlayNode node) {
-        return Objects.requireNonNull(node.context().member()).nodes().stream()
+        return node.parts().membership.member().orElseThrow().nodes().stream()
                 .filter(row -> row.owner().equals("b"))
                 .flatMap(row -> NodeRecord.decode(row.value()).stream())
                 .map(record -> Objects.requireNonNull(record.paths()).publicKey())

@@ -8,15 +8,15 @@ import io.dunlin.ipsec.rotation.GenerationWatch;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.peers.AnnouncedPeer;
-import io.dunlin.node.routes.NextHop;
-import io.dunlin.node.routes.PeerRoute;
-import io.dunlin.node.routes.RelayTarget;
-import io.dunlin.node.traversal.NatReport;
-import io.dunlin.node.traversal.PathFinder;
-import io.dunlin.node.traversal.Peer;
-import io.dunlin.node.traversal.Self;
-import io.dunlin.node.workers.DataPaths;
+import io.dunlin.node.nat.traversal.NatReport;
+import io.dunlin.node.nat.traversal.PathFinder;
+import io.dunlin.node.nat.traversal.Peer;
+import io.dunlin.node.nat.traversal.Self;
+import io.dunlin.node.packet.routes.NextHop;
+import io.dunlin.node.packet.routes.PeerRoute;
+import io.dunlin.node.packet.routes.RelayTarget;
+import io.dunlin.node.packet.workers.DataPaths;
+import io.dunlin.node.state.peers.AnnouncedPeer;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.nio.ByteBuffer;
@@ -158,7 +158,7 @@ public final class PathAgent {
                 (peer, timeout, result) -> finder.ping(peer, timeout, path -> result.accept(path.isPresent()), now()),
                 nanoClock);
         this.sockets = new PathSockets(name, underlay.address(), dataPaths, node::isOverlay);
-        this.agent = new Agent<>("paths", Agent.thread("dunlin-paths-" + name), this::receive, this::settle, errors);
+        this.agent = new Agent<>("paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, errors);
     }
 
     /** Starts the thread, in the network namespace of the caller. */
