@@ -5,10 +5,10 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -145,7 +145,7 @@ final class PingCommand implements Callable<Integer> {
     private Duration interval() {
         Duration pause;
         try {
-            pause = NodeFile.duration(interval);
+            pause = Durations.parseUnbounded(interval);
         } catch (IllegalArgumentException e) {
             throw new BadInput("--interval: " + e.getMessage(), e);
         }

@@ -9,10 +9,10 @@ import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -212,7 +212,7 @@ final class ServiceCommand extends CommandGroup {
 
     private static Duration time(String option, String text) {
         try {
-            return NodeFile.duration(text);
+            return Durations.parseUnbounded(text);
         } catch (IllegalArgumentException e) {
             throw new BadInput(option + ": " + e.getMessage(), e);
         }

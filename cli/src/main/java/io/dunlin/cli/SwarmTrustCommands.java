@@ -4,8 +4,8 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ final class SwarmTrustCommands {
     static int seconds(String option, String text) {
         long seconds;
         try {
-            seconds = NodeFile.duration(text).toSeconds();
+            seconds = Durations.parseUnbounded(text).toSeconds();
         } catch (IllegalArgumentException e) {
             throw new BadInput(option + " " + e.getMessage(), e);
         }

@@ -5,6 +5,7 @@ import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -31,8 +32,8 @@ public final class NamesReader {
                 "names", "{upstream: [192.0.2.53], ttl: 5s}", "upstream", "timeout", "ttl", "namespaceFiles");
         boolean hasServers = from.has("upstream");
         List<InetSocketAddress> servers = from.list("upstream", "192.0.2.53", NamesReader::server);
-        var timeout = from.optional("timeout", "5s", NodeFile::duration);
-        var ttl = from.optional("ttl", "5s", NodeFile::duration);
+        var timeout = from.optional("timeout", "5s", Durations::parseUnbounded);
+        var ttl = from.optional("ttl", "5s", Durations::parseUnbounded);
         boolean writesFiles =
                 from.optional("namespaceFiles", "true", NodeFile::parseBoolean).orElse(true);
         if (timeout.isPresent() && !hasServers) {

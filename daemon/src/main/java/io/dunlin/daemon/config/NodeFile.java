@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -248,7 +247,7 @@ public final class NodeFile {
             throw new BadInput(from.location()
                     + "key rotation requires encrypted gossip: add \"keyFile\" to \"gossip\", or remove \"keys\"");
         }
-        Duration every = from.optional("every", "12h", NodeFile::duration)
+        Duration every = from.optional("every", "12h", Durations::parseUnbounded)
                 .orElse(KeysConfig.DEFAULT.rotation().interval());
         if (every.compareTo(MAX_KEY_INTERVAL) > 0) {
             throw new BadInput(
@@ -259,20 +258,6 @@ public final class NodeFile {
             KeysConfig keys = KeysConfig.DEFAULT.every(every);
             return ringFile.map(keys::ringFile).orElse(keys);
         });
-    }
-
-    /**
-     * Parses a duration such as 12h, 1h30m or 0.5s.
-     *
-     * @throws IllegalArgumentException if the string is not a duration; the message shows the value and the expected
-     *     form
-     */
-    public static Duration duration(String text) {
-        try {
-            return Duration.parse("PT" + text);
-        } catch (DateTimeParseException _) {
-            return Durations.parse(text); // Docker's syntax adds units such as ms, but has no values above a year.
-        }
     }
 
     private static NodeConfig.SocketKind socketKind(String text) {

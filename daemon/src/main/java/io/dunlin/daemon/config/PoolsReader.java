@@ -4,6 +4,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,12 @@ final class PoolsReader {
                 "patience",
                 "reclaimAfter");
         var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::stateFile);
-        var timeout = from.optional("patience", "5s", NodeFile::duration);
-        var reclaimAfter = from.optional("reclaimAfter", "24h", NodeFile::duration);
+        var timeout = from.optional("patience", "5s", Durations::parseUnbounded);
+        var reclaimAfter = from.optional("reclaimAfter", "24h", Durations::parseUnbounded);
         List<String> ranges = from.list("ranges", "10.20.0.0/16", Function.identity());
         @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.integer("maskLength", 26, 0)) : null;
         List<Subnet> excluded = from.list("exclude", "10.20.7.0/24", Subnet::parse);
-        var quarantine = from.optional("quarantine", "1m", NodeFile::duration);
+        var quarantine = from.optional("quarantine", "1m", Durations::parseUnbounded);
         // The values are read first, because their errors already have a location.
         try {
             IpamConfig ipam = PoolRanges.of(ranges.isEmpty() ? DEFAULT_RANGES : ranges, mask)

@@ -9,6 +9,7 @@ import io.dunlin.lb.Strategy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ class SpellingsTest {
     @ParameterizedTest
     @CsvSource({"500ms, PT0.5S", "0.5s, PT0.5S", "1.5h, PT90M", "1H30M, PT90M", "10000h, PT10000H"})
     void durations(String typed, Duration expected) {
-        assertThat(NodeFile.duration(typed)).isEqualTo(expected);
+        assertThat(Durations.parseUnbounded(typed)).isEqualTo(expected);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.spec.Quantities;
 import io.dunlin.swarm.spec.Sizes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

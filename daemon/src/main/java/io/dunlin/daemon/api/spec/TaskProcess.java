@@ -1,7 +1,8 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.Durations;
+import io.dunlin.swarm.spec.Quantities;
 import io.dunlin.swarm.spec.Sizes;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public record TaskProcess(
         if (stopSignal != null || stopGrace != null) {
             spec = spec.stop(
                     stopSignal == null ? null : stopSignal.toUpperCase(Locale.ROOT),
-                    stopGrace == null ? spec.stopGrace() : NodeFile.duration(stopGrace));
+                    stopGrace == null ? spec.stopGrace() : Durations.parseUnbounded(stopGrace));
         }
         return restart == null ? spec : spec.restart(TaskSpec.Restart.parse(restart));
     }

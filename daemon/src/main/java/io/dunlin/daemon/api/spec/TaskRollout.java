@@ -1,10 +1,10 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.UpdatePolicy.FailureAction;
 import io.dunlin.swarm.spec.Durations;
+import io.dunlin.swarm.spec.Quantities;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +37,7 @@ public record TaskRollout(
     UpdatePolicy applyTo(UpdatePolicy before, String purpose) {
         UpdatePolicy policy = atATime == null ? before : before.parallelism(atATime);
         policy = pause == null ? policy : policy.delay(delay(pause, purpose));
-        policy = monitor == null ? policy : policy.monitor(NodeFile.duration(monitor));
+        policy = monitor == null ? policy : policy.monitor(Durations.parseUnbounded(monitor));
         policy = maxFailureRatio == null ? policy : policy.maxFailureRatio(Quantities.ratio(maxFailureRatio));
         if (order != null) {
             String chosen = oneOf(purpose + " order", order, List.of("start-first", "stop-first"));
@@ -51,7 +51,7 @@ public record TaskRollout(
     }
 
     private static Duration delay(String text, String purpose) {
-        Duration delay = NodeFile.duration(text);
+        Duration delay = Durations.parseUnbounded(text);
         if (delay.compareTo(Durations.MAX) > 0) {
             throw new BadInput("the " + purpose + " delay of " + delay.toHours() + "h is too long: the maximum is "
                     + Durations.format(Durations.MAX));

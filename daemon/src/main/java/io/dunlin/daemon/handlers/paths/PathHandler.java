@@ -6,7 +6,6 @@ import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -15,6 +14,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -132,7 +132,7 @@ public record PathHandler(OverlayNode node) {
     private static Duration timeout(@Nullable String text, Duration byDefault) {
         Duration timeout;
         try {
-            timeout = text == null ? byDefault : NodeFile.duration(text);
+            timeout = text == null ? byDefault : Durations.parseUnbounded(text);
         } catch (IllegalArgumentException e) {
             throw new BadInput("timeout: " + e.getMessage(), e);
         }

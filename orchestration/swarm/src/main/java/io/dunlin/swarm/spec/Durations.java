@@ -2,6 +2,7 @@ package io.dunlin.swarm.spec;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,6 +51,15 @@ public final class Durations {
             throw new IllegalArgumentException(text + " is too long: the maximum is " + format(MAX));
         }
         return Duration.ofNanos(nanos.longValue());
+    }
+
+    /** Works like {@link #parse}, but also accepts a negative or longer duration in hours, minutes and seconds. */
+    public static Duration parseUnbounded(String text) {
+        try {
+            return Duration.parse("PT" + text);
+        } catch (DateTimeParseException _) {
+            return parse(text); // Docker's syntax adds units such as ms.
+        }
     }
 
     private static long nanosIn(String unit) {

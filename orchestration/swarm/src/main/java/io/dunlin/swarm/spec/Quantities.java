@@ -1,18 +1,18 @@
-package io.dunlin.daemon.api.spec;
+package io.dunlin.swarm.spec;
 
 import java.util.regex.Pattern;
 
 /** Parses the numbers of a service's settings. Invalid text causes an {@link IllegalArgumentException}. */
-final class Quantities {
+public final class Quantities {
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
 
     private Quantities() {}
 
-    static double cpus(String text) {
+    public static double cpus(String text) {
         return number(text, "invalid CPU count \"" + text + "\": expected a number such as 0.5 or 2");
     }
 
-    static double ratio(String text) {
+    public static double ratio(String text) {
         return number(text, "invalid failure ratio \"" + text + "\": expected a number from 0 to 1, such as 0.2");
     }
 
