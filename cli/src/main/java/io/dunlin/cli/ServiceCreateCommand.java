@@ -14,6 +14,7 @@ import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
+import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -223,12 +224,16 @@ final class ServiceCreateCommand extends ConvergingCommand {
         var variables = new ArrayList<String>();
         environmentFiles.forEach(file -> variables.addAll(EnvFile.read(file, System.getenv())));
         variables.addAll(environment);
+        List<String> spread = preferences.stream()
+                .map(preference -> preference.replaceFirst("^spread=", ""))
+                .toList();
+        boolean isGlobal = taskMode == Replicas.Mode.GLOBAL || taskMode == Replicas.Mode.GLOBAL_JOB;
+        boolean isJob = taskMode == Replicas.Mode.REPLICATED_JOB || taskMode == Replicas.Mode.GLOBAL_JOB;
         return new TaskChange(
                 command.workload(),
                 TaskInputs.adding(variables, mounts.plain(), secrets),
-                tasks.process(command.defaultDirectory()),
-                tasks.placement(taskMode, constraints, List.of(), preferences),
-                tasks.rollout(),
+                new TaskPlacement(isGlobal, constraints, List.of(), spread, isJob),
+                tasks.settings(command.defaultDirectory()),
                 flags.change(overrides),
                 tasks.rollbackPolicy());
     }

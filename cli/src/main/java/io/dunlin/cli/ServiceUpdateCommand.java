@@ -15,10 +15,10 @@ import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
+import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.lb.Strategy;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.spec.ShellWords;
@@ -213,9 +213,8 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                         flags.removals(TaskOption.MOUNT),
                         secrets,
                         withoutSecrets),
-                tasks.process(null),
-                tasks.placement(Replicas.Mode.REPLICATED, constraints, withoutConstraints, List.of()),
-                tasks.rollout(),
+                new TaskPlacement(false, constraints, withoutConstraints, List.of(), false),
+                tasks.settings(null),
                 flags.change(Map.of(TaskOption.MOUNT, mounts.options())),
                 tasks.rollbackPolicy());
     }

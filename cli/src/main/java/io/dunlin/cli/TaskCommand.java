@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +82,10 @@ record TaskCommand(String service, List<String> image, List<String> program) {
         }
         List<String> arguments = RequestCodec.encodeFields(tasks)
                 .propertyStream()
-                .flatMap(field -> field.getKey().equals("options")
-                        ? tasks.optionChange().options().keySet().stream()
-                        : Stream.of(field.getKey()))
+                .map(Map.Entry::getKey)
+                .sorted(TaskChange.FIELD_ORDER)
+                .flatMap(field ->
+                        field.equals("options") ? tasks.optionChange().options().keySet().stream() : Stream.of(field))
                 .toList();
         throw new BadInput("service \"" + service + "\" has no image or program, but task options are set"
                 + (arguments.isEmpty() ? "" : " (" + String.join(", ", arguments) + ")")

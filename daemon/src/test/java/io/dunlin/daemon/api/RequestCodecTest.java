@@ -24,12 +24,11 @@ import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.SettingChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
 import io.dunlin.daemon.api.spec.TaskOptionChange;
 import io.dunlin.daemon.api.spec.TaskPlacement;
-import io.dunlin.daemon.api.spec.TaskProcess;
-import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.overlay.input.BadInput;
@@ -77,9 +76,8 @@ class RequestCodecTest {
         var change = new TaskChange(
                 new TaskWorkload(null, null, List.of(), false),
                 TaskInputs.NONE,
-                new TaskProcess(null, "", null, null, null, null, null),
                 TaskPlacement.NONE,
-                TaskRollout.NONE,
+                new SettingChange(Map.of("user", "")),
                 TaskOptionChange.NONE,
                 null);
         assertSentAs(

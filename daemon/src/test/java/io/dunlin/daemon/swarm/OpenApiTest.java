@@ -49,8 +49,8 @@ import io.dunlin.daemon.api.request.TokenRequests;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.RegistryLogin;
+import io.dunlin.daemon.api.spec.SettingChange;
 import io.dunlin.daemon.api.spec.TaskChange;
-import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.service.ServiceJson;
@@ -163,7 +163,7 @@ class OpenApiTest extends NodeUnderControl {
                         "TaskChange",
                         TaskChange.class,
                         "PolicyChange",
-                        TaskRollout.class,
+                        SettingChange.class,
                         "RegistryLogin",
                         RegistryLogin.class)
                 .forEach((name, type) -> assertThat(api.at("/components/schemas/" + name + "/properties")

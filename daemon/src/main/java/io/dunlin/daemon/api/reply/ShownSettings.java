@@ -3,7 +3,7 @@ package io.dunlin.daemon.api.reply;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.spec.Durations;
+import io.dunlin.swarm.service.ServiceSetting;
 import io.dunlin.swarm.spec.Fields;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +25,6 @@ final class ShownSettings {
     private static final Pattern CREDENTIAL =
             Pattern.compile("(?is)[^=]*(token|pass|secret|key|auth|credential|header)[^=]*=.*|.*://.*@.*");
 
-    private static final TaskSpec DEFAULTS = TaskSpec.of(Map.of());
-
     private final SortedMap<String, List<String>> settings = new TreeMap<>();
 
     private ShownSettings() {}
@@ -34,33 +32,14 @@ final class ShownSettings {
     /** Returns the settings that differ from their defaults, by the name of their flag. */
     static Map<String, List<String>> of(TaskSpec spec, Replicas replicas) {
         var shown = new ShownSettings();
-        shown.addProcess(spec);
-        shown.addPlacement(replicas);
+        for (ServiceSetting setting : ServiceSetting.GENERAL) {
+            String name = setting.usage().substring("--".length(), setting.usage().indexOf(' '));
+            setting.format(spec, replicas).ifPresent(value -> shown.add(name, value));
+        }
+        spec.mounts().forEach(value -> shown.add(TaskOption.MOUNT.name(), value));
+        replicas.spread().forEach(key -> shown.add("placement-pref", "spread=" + key));
         TaskOption.all().forEach(option -> shown.addOption(spec, option));
         return Collections.unmodifiableSortedMap(shown.settings);
-    }
-
-    private void addProcess(TaskSpec spec) {
-        spec.directory().ifPresent(value -> add("workdir", value));
-        spec.user().ifPresent(value -> add("user", value));
-        spec.cpus().ifPresent(value -> add("limit-cpu", value));
-        spec.memory().ifPresent(value -> add("limit-memory", value));
-        spec.stopSignal().ifPresent(value -> add("stop-signal", value));
-        spec.mounts().forEach(value -> add(TaskOption.MOUNT.name(), value));
-        if (!spec.stopGrace().equals(DEFAULTS.stopGrace())) {
-            add("stop-grace-period", Durations.format(spec.stopGrace()));
-        }
-        if (spec.restart() != DEFAULTS.restart()) {
-            add("restart-condition", spec.restart().text());
-        }
-    }
-
-    private void addPlacement(Replicas replicas) {
-        replicas.spread().forEach(key -> add("placement-pref", "spread=" + key));
-        addUnlessZero("reserve-cpu", replicas.reservedCpus());
-        addUnlessZero("reserve-memory", replicas.reservedMemory());
-        addUnlessZero("replicas-max-per-node", replicas.mostOnNode());
-        addUnlessZero("max-concurrent", replicas.maxConcurrent());
     }
 
     private <T> void addOption(TaskSpec spec, TaskOption<T> option) {
@@ -87,13 +66,7 @@ final class ShownSettings {
         return pair.split("=", 2)[0] + "=" + HIDDEN;
     }
 
-    private void addUnlessZero(String name, Number value) {
-        if (value.doubleValue() != 0) {
-            add(name, value);
-        }
-    }
-
-    private void add(String name, Object value) {
-        settings.computeIfAbsent(name, _ -> new ArrayList<>()).add(value.toString());
+    private void add(String name, String value) {
+        settings.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
     }
 }

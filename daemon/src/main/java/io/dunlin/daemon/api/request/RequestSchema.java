@@ -4,10 +4,14 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.spec.Confidential;
+import io.dunlin.daemon.api.spec.SettingChange;
+import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.service.ServiceSetting;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,25 +22,46 @@ import java.util.stream.Stream;
  *
  * <p>A component must be a string, a boolean, an integer, a list or map of strings, a map of such lists, or a record. It is optional unless
  * it is marked {@code @JsonProperty(required = true)}. The fields of a {@code @JsonUnwrapped} record are flattened into
- * the enclosing object.
+ * the enclosing object. A {@link SettingChange} has a field for each of its settings.
  */
 public final class RequestSchema {
     private RequestSchema() {}
 
-    /** Returns the names of the fields that a record accepts, in order of declaration. */
+    private record Field(String name, JsonType shape, Class<?> type, boolean isRequired, boolean isConfidential) {}
+
+    /** Returns the names of the fields that a record accepts, in the order in which error messages list them. */
     public static List<String> fieldNames(Class<?> type) {
-        Stream<String> names = fields(type).map(RecordComponent::getName);
+        Stream<String> names = fields(type).map(Field::name);
         return (Request.class.isAssignableFrom(type)
                         ? Stream.concat(Stream.of(RequestCodec.OPERATION_FIELD), names)
                         : names)
                 .toList();
     }
 
-    private static Stream<RecordComponent> fields(Class<?> type) {
-        return Arrays.stream(type.getRecordComponents())
-                .flatMap(each -> each.getAccessor().isAnnotationPresent(JsonUnwrapped.class)
-                        ? fields(each.getType())
-                        : Stream.of(each));
+    private static Stream<Field> fields(Class<?> type) {
+        Stream<Field> fields = type == SettingChange.class
+                ? ServiceSetting.ROLLBACK.stream().map(RequestSchema::field)
+                : Arrays.stream(type.getRecordComponents()).flatMap(RequestSchema::fields);
+        boolean isSorted = type == TaskChange.class || type == SettingChange.class;
+        return isSorted ? fields.sorted(Comparator.comparing(Field::name, TaskChange.FIELD_ORDER)) : fields;
+    }
+
+    private static Stream<Field> fields(RecordComponent component) {
+        Class<?> type = component.getType();
+        if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
+            return type == SettingChange.class
+                    ? SettingChange.UNNESTED.stream().map(RequestSchema::field)
+                    : fields(type);
+        }
+        JsonProperty property = component.getAccessor().getAnnotation(JsonProperty.class);
+        boolean isRequired = property != null && property.required();
+        boolean isConfidential = component.isAnnotationPresent(Confidential.class);
+        return Stream.of(new Field(component.getName(), JsonType.of(component), type, isRequired, isConfidential));
+    }
+
+    private static Field field(ServiceSetting setting) {
+        JsonType shape = setting.isInteger() ? JsonType.INT : JsonType.STRING;
+        return new Field(setting.field(), shape, Object.class, false, false);
     }
 
     /** Throws {@link BadInput} for the first field that is unknown, missing or of the wrong type. */
@@ -50,22 +75,21 @@ public final class RequestSchema {
                 throw new BadInput("unknown field \"" + name + "\": expected one of " + String.join(", ", known));
             }
         });
-        fields(type).forEach(field -> checkField(json.path(field.getName()), field));
+        fields(type).forEach(field -> checkField(json.path(field.name()), field));
     }
 
-    private static void checkField(JsonNode value, RecordComponent field) {
-        JsonType shape = JsonType.of(field);
+    private static void checkField(JsonNode value, Field field) {
+        JsonType shape = field.shape();
         if (value.isMissingNode() || value.isNull()) {
-            JsonProperty property = field.getAccessor().getAnnotation(JsonProperty.class);
-            if (property != null && property.required()) {
-                throw new BadInput("missing field \"" + field.getName() + "\": expected " + shape.description);
+            if (field.isRequired()) {
+                throw new BadInput("missing field \"" + field.name() + "\": expected " + shape.description);
             }
         } else if (!shape.matches(value)) {
-            String quoted = field.isAnnotationPresent(Confidential.class) ? "" : abbreviate(value) + " ";
+            String quoted = field.isConfidential() ? "" : abbreviate(value) + " ";
             throw new BadInput(
-                    "invalid value " + quoted + "for \"" + field.getName() + "\": expected " + shape.description);
+                    "invalid value " + quoted + "for \"" + field.name() + "\": expected " + shape.description);
         } else if (shape == JsonType.RECORD) {
-            check(value, field.getType());
+            check(value, field.type());
         }
     }
 

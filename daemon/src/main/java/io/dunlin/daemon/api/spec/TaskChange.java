@@ -6,7 +6,10 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.ServiceSetting;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,21 +17,28 @@ import org.jspecify.annotations.Nullable;
  * its current or default value.
  *
  * <p>The JSON representation is one flat object with the fields of the unwrapped components, such as
- * {@code {"image":"nginx","replicas":3}}. A new {@link TaskOption} needs no change here: {@link TaskOptionChange}
- * carries it by name.
+ * {@code {"image":"nginx","replicas":3}}. A new {@link ServiceSetting} or {@link TaskOption} needs no change here.
  *
  * @param rollbackPolicy the change to the policy for rollbacks, or null for none
  */
 public record TaskChange(
         @JsonUnwrapped TaskWorkload workload,
         @JsonUnwrapped TaskInputs inputs,
-        @JsonUnwrapped TaskProcess process,
         @JsonUnwrapped TaskPlacement placement,
-        @JsonUnwrapped TaskRollout rollout,
+        @JsonUnwrapped SettingChange settings,
         @JsonUnwrapped TaskOptionChange optionChange,
-        @Nullable TaskRollout rollbackPolicy) {
+        @Nullable SettingChange rollbackPolicy) {
     /** The empty change, which leaves all task settings unchanged. */
-    public static final TaskChange NONE = ofPlacement(TaskPlacement.NONE);
+    public static final TaskChange NONE = of(SettingChange.NONE);
+
+    private static final List<String> RELEASED_FIELDS = List.of("""
+            program image arguments force environment withoutEnvironment mounts withoutMounts secrets withoutSecrets
+            directory user cpus memory stopSignal stopGrace restart replicas everyNode constraints withoutConstraints
+            spread mostOnNode reserveCpus reserveMemory job maxConcurrent atATime pause order onFailure monitor
+            maxFailureRatio options withoutOptions rollbackPolicy""".split("\\s"));
+
+    /** The order in which error messages list the fields. Newer fields come first. */
+    public static final Comparator<String> FIELD_ORDER = Comparator.comparingInt(RELEASED_FIELDS::indexOf);
 
     /** The options that configure a service's TCP or UDP check as well as a health command. */
     public static final List<TaskOption<?>> HEALTH_TIMING =
@@ -39,24 +49,18 @@ public record TaskChange(
 
     /** Returns a change that sets only the replica count. */
     public static TaskChange scale(int replicas) {
-        return ofPlacement(TaskPlacement.of(replicas));
+        return of(new SettingChange(Map.of(ServiceSetting.REPLICAS.field(), replicas)));
     }
 
-    private static TaskChange ofPlacement(TaskPlacement placement) {
+    private static TaskChange of(SettingChange settings) {
         return new TaskChange(
-                TaskWorkload.NONE,
-                TaskInputs.NONE,
-                TaskProcess.NONE,
-                placement,
-                TaskRollout.NONE,
-                TaskOptionChange.NONE,
-                null);
+                TaskWorkload.NONE, TaskInputs.NONE, TaskPlacement.NONE, settings, TaskOptionChange.NONE, null);
     }
 
     /** Returns a copy that does not change the health interval, timeout and retries of the tasks. */
     TaskChange withoutHealthTiming() {
         TaskOptionChange rest = optionChange.except(HEALTH_TIMING);
-        return new TaskChange(workload, inputs, process, placement, rollout, rest, rollbackPolicy);
+        return new TaskChange(workload, inputs, placement, settings, rest, rollbackPolicy);
     }
 
     /**
@@ -66,7 +70,7 @@ public record TaskChange(
      */
     public Tasks create() {
         try {
-            return applyTo(new Tasks(workload.create(), placement.create()));
+            return applyTo(new Tasks(workload.create(), placement.create(settings)));
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }
@@ -84,12 +88,13 @@ public record TaskChange(
             for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
                 spec = TaskInputs.withoutPlainMount(spec, mount.target());
             }
-            Replicas replicas = placement.applyTo(before.replicas());
-            replicas = replicas.update(rollout.applyTo(replicas.update(), "update"));
-            if (rollbackPolicy != null) {
-                replicas = replicas.rollback(rollbackPolicy.applyTo(replicas.rollback(), "rollback"));
+            var after = new Tasks(inputs.applyTo(spec), placement.applyTo(before.replicas()));
+            after = settings.applyTo(after, SettingChange.UNNESTED);
+            if (rollbackPolicy != null) { // Even an empty change gives rollbacks a policy of their own.
+                Replicas replicas = after.replicas().rollback(after.replicas().rollback());
+                after = rollbackPolicy.applyTo(new Tasks(after.spec(), replicas), ServiceSetting.ROLLBACK);
             }
-            return new Tasks(optionChange.applyTo(process.applyTo(inputs.applyTo(spec))), replicas);
+            return new Tasks(optionChange.applyTo(after.spec()), after.replicas());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }

@@ -11,6 +11,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.service.Constraint;
 import io.dunlin.swarm.service.DesiredTasks;
+import io.dunlin.swarm.service.ServiceSetting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts a service's {@linkplain Replicas scheduling settings} to and from their stored form. A new setting needs a key,
- * a line in {@link #read} and a line in {@link #write}. A key that needs format level 7 must be absent by default.
+ * Converts a service's {@linkplain Replicas scheduling settings} to and from their stored form. A new setting needs no
+ * change here, because its {@link ServiceSetting} names its key.
  */
 public final class ReplicasCodec {
     private static final String REPLICAS = declare("tasks.replicas");
@@ -28,8 +29,11 @@ public final class ReplicasCodec {
     private static final String CPUS = declare("tasks.milliCpus");
     private static final String MEMORY = declare("tasks.memoryBytes");
     private static final String MOST_ON_NODE = declare("tasks.mostOnNode");
-    private static final String MAX_CONCURRENT = declare("tasks.v7.maxConcurrent", EXTENDED);
     private static final String USES_DESCRIPTION = declare("tasks.v7.usesNodeDescription", EXTENDED);
+
+    private static final List<ServiceSetting> WITH_OWN_KEY = ServiceSetting.GENERAL.stream()
+            .filter(setting -> !setting.key().isEmpty())
+            .toList();
 
     /** The stored replica count of a global service. */
     private static final int GLOBAL = -1;
@@ -89,7 +93,7 @@ public final class ReplicasCodec {
         int mostOnNode = (int) number(settings, MOST_ON_NODE);
         UpdatePolicy update = UpdatePolicyCodec.update(settings);
         Optional<UpdatePolicy> rollback = UpdatePolicyCodec.rollback(settings);
-        int maxConcurrent = (int) number(settings, MAX_CONCURRENT);
+        int maxConcurrent = (int) number(settings, ServiceSetting.MAX_CONCURRENT.key());
         checkLimits(service.run(), count, mostOnNode);
 
         Replicas replicas = mode(service.isJob(), count, maxConcurrent)
@@ -97,6 +101,10 @@ public final class ReplicasCodec {
                 .mostOnNode(mostOnNode)
                 .update(update);
         replicas = rollback.map(replicas::rollback).orElse(replicas);
+        for (ServiceSetting setting : WITH_OWN_KEY) {
+            String text = settings.get(setting.key());
+            replicas = text == null ? replicas : setting.replicasSetter().apply(replicas, text);
+        }
         for (Constraint constraint : constraints) {
             replicas = replicas.constraint(constraint.toString());
         }
@@ -115,7 +123,7 @@ public final class ReplicasCodec {
         if (count == GLOBAL) {
             return isJob ? Replicas.globalJob() : Replicas.onEveryNode();
         }
-        return isJob ? Replicas.job(count).maxConcurrent(maxConcurrent) : Replicas.of(count);
+        return isJob ? Replicas.job(count) : Replicas.of(count);
     }
 
     /** Writes everything except the task specification. */
@@ -130,7 +138,9 @@ public final class ReplicasCodec {
         settings.put(CPUS, Long.toString(desired.reserved().milliCpus()));
         settings.put(MEMORY, Long.toString(desired.reserved().memoryBytes()));
         settings.put(MOST_ON_NODE, Integer.toString(replicas.mostOnNode()));
-        putUnlessZero(settings, MAX_CONCURRENT, replicas.maxConcurrent());
+        for (ServiceSetting setting : WITH_OWN_KEY) {
+            settings.compute(setting.key(), (_, _) -> setting.format(replicas).orElse(null));
+        }
         flag(settings, ServiceKeys.JOB, replicas.isJob());
         UpdatePolicyCodec.write(settings, replicas);
         // A manager of an earlier release cannot parse these attributes. The marker makes the service require level 7.
@@ -172,10 +182,6 @@ public final class ReplicasCodec {
 
     static long number(Map<String, String> settings, String key) {
         return Long.parseLong(settings.getOrDefault(key, "0"));
-    }
-
-    private static void putUnlessZero(Map<String, String> settings, String key, long value) {
-        settings.compute(key, (_, _) -> value == 0 ? null : Long.toString(value));
     }
 
     static void flag(Map<String, String> settings, String key, boolean isSet) {
