@@ -26,6 +26,20 @@ class TaskChangeTest {
     }
 
     @Test
+    void anEmptyRollbackPolicyIsACopyOfTheUpdatePolicy() throws JsonProcessingException {
+        Tasks tasks = change("'image':'nginx','atATime':3,'rollbackPolicy':{}").create();
+        assertThat(tasks.replicas().hasRollbackPolicy()).isTrue();
+        assertThat(tasks.replicas().rollback()).isEqualTo(UpdatePolicy.DEFAULT.parallelism(3));
+    }
+
+    @Test
+    void aRollbackPolicyAcceptsOnlyItsOwnFields() {
+        assertThatThrownBy(() -> change("'rollbackPolicy':{'replicas':1}"))
+                .hasMessage("unknown field \"replicas\": expected one of atATime, pause, order, onFailure, monitor,"
+                        + " maxFailureRatio");
+    }
+
+    @Test
     void absentOptionsStayUnchanged() throws JsonProcessingException {
         Tasks before = change("'image':'nginx','arguments':['-g','x'],'environment':['A=1','B=2=3'],'replicas':3,"
                         + "'constraints':['node.role==worker'],'stopGrace':'1m','pause':'5s','order':'Start-First'")

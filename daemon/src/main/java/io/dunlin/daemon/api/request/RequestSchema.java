@@ -10,6 +10,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.service.ServiceSetting;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 public final class RequestSchema {
     private RequestSchema() {}
 
-    private record Field(String name, JsonType shape, Class<?> type, boolean isRequired, boolean isConfidential) {}
+    private record Field(String name, Class<?> type, Type genericType, boolean isRequired, boolean isConfidential) {}
 
     /** Returns the names of the fields that a record accepts, in the order in which error messages list them. */
     public static List<String> fieldNames(Class<?> type) {
@@ -56,12 +57,12 @@ public final class RequestSchema {
         JsonProperty property = component.getAccessor().getAnnotation(JsonProperty.class);
         boolean isRequired = property != null && property.required();
         boolean isConfidential = component.isAnnotationPresent(Confidential.class);
-        return Stream.of(new Field(component.getName(), JsonType.of(component), type, isRequired, isConfidential));
+        return Stream.of(new Field(component.getName(), type, component.getGenericType(), isRequired, isConfidential));
     }
 
     private static Field field(ServiceSetting setting) {
-        JsonType shape = setting.isInteger() ? JsonType.INT : JsonType.STRING;
-        return new Field(setting.field(), shape, Object.class, false, false);
+        Class<?> type = setting.isInteger() ? Integer.class : String.class;
+        return new Field(setting.field(), type, type, false, false);
     }
 
     /** Throws {@link BadInput} for the first field that is unknown, missing or of the wrong type. */
@@ -79,7 +80,7 @@ public final class RequestSchema {
     }
 
     private static void checkField(JsonNode value, Field field) {
-        JsonType shape = field.shape();
+        JsonType shape = JsonType.of(field);
         if (value.isMissingNode() || value.isNull()) {
             if (field.isRequired()) {
                 throw new BadInput("missing field \"" + field.name() + "\": expected " + shape.description);
@@ -104,7 +105,7 @@ public final class RequestSchema {
         return hasText ? "[…]" : value.toString();
     }
 
-    /** The JSON type required for a record component. */
+    /** The JSON type required for a field. */
     private enum JsonType {
         STRING("a string"),
         BOOLEAN("true or false"),
@@ -121,8 +122,8 @@ public final class RequestSchema {
             this.description = description;
         }
 
-        static JsonType of(RecordComponent field) {
-            Class<?> type = field.getType();
+        static JsonType of(Field field) {
+            Class<?> type = field.type();
             if (type.isRecord()) {
                 return RECORD;
             }
@@ -132,7 +133,7 @@ public final class RequestSchema {
                 case "int", "Integer" -> INT;
                 case "long", "Long" -> LONG;
                 case "List" -> LIST;
-                case "Map" -> hasListValues((ParameterizedType) field.getGenericType()) ? MAP_OF_LISTS : MAP;
+                case "Map" -> hasListValues((ParameterizedType) field.genericType()) ? MAP_OF_LISTS : MAP;
                 default -> throw new UnsupportedOperationException("a request field cannot have the type " + type);
             };
         }
