@@ -7,7 +7,7 @@
  * compare the two folders. After an intended change, or a change to a scenario, record again:
  *
  * <pre>
- * mvn -pl testing/compatibility -am verify -Dtest=RecordedServicesTest,RecordedStateMachineTest \
+ * mvn -pl testing/compatibility -am verify -Dtest=RecordedOperationsTest,RecordedStateMachineTest \
  *     -Dsurefire.failIfNoSpecifiedTests=false -Ddunlin.record=true
  * </pre>
  *

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pins how services are stored, read back and scheduled, and the messages with which changes are rejected. */
-class RecordedServicesTest {
+class RecordedOperationsTest {
     private static final int OPERATIONS = 160;
     private static final int SCHEDULED_OPERATIONS = 50;
 
@@ -117,7 +117,7 @@ class RecordedServicesTest {
                         .tasks(TaskSpec.image("good"))
                         .replicas(Replicas.of(2).rollback(UpdatePolicy.DEFAULT))));
         scenario.cluster.run(3);
-        user.step("deploy", () -> swarm.updateService(null, "web", RecordedServicesTest::redeploy));
+        user.step("deploy", () -> swarm.updateService(null, "web", RecordedOperationsTest::redeploy));
         ServiceEntry original = user.entry("web").orElseThrow();
         for (int i = part; i < ForeignSettings.ALL.size(); i += PARTS) {
             List<String> row = ForeignSettings.ALL.get(i);
@@ -128,7 +128,7 @@ class RecordedServicesTest {
                 scenario.cluster.run(1);
                 List<RecordingUser.Operation> operations = List.of(
                         () -> swarm.updateService(null, "web", same -> same),
-                        () -> swarm.updateService(null, "web", RecordedServicesTest::redeploy),
+                        () -> swarm.updateService(null, "web", RecordedOperationsTest::redeploy),
                         () -> swarm.rollBack(null, "web"),
                         () -> swarm.revertService("web", swarm.service(null, "web").revision().index()));
                 for (RecordingUser.Operation operation : operations) {
