@@ -5,9 +5,9 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -128,7 +128,7 @@ final class PingCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private Duration interval() {
-        Duration pause = BadInput.validated("--interval: ", () -> NodeFile.duration(interval));
+        Duration pause = BadInput.validated("--interval: ", () -> Durations.parseUnbounded(interval));
         if (pause.compareTo(MIN_INTERVAL) < 0 || pause.compareTo(MAX_INTERVAL) > 0) {
             throw new BadInput("invalid --interval " + interval + ": expected 10ms to 1h");
         }

@@ -9,10 +9,10 @@ import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,7 +193,7 @@ final class ServiceCommand extends CommandGroup {
             if (resume) {
                 throw new BadInput("--within " + within + " and --resume cannot be combined: use only one");
             }
-            time = BadInput.validated("--within: ", () -> NodeFile.duration(text));
+            time = BadInput.validated("--within: ", () -> Durations.parseUnbounded(text));
             if (time.isNegative() || time.compareTo(MAX_TIMEOUT) > 0) {
                 throw new BadInput("invalid --within " + within + ": expected 0s to 24h");
             }

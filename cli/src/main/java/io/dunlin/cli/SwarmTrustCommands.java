@@ -4,8 +4,8 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ final class SwarmTrustCommands {
 
     /** Parses the value of an option as a duration, in seconds. */
     static int seconds(String option, String text) {
-        long seconds = BadInput.validated(option + " ", () -> NodeFile.duration(text).toSeconds());
+        long seconds = BadInput.validated(option + " ", () -> Durations.parseUnbounded(text).toSeconds());
         if (seconds != (int) seconds) {
             throw new BadInput(option + " " + text + " is out of range: expected at most 68 years");
         }

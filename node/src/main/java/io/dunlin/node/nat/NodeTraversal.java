@@ -378,7 +378,9 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
     public void onLinksChanged() {
         membership.keys().ifPresent(ClusterKeys::onNodesChanged);
         reportHomeLinks(false);
-        announce(); // Whether UDP counts as blocked depends on the links' transports.
+        if (isOutboundOnly) {
+            announce(); // Whether UDP counts as blocked depends on the links' transports.
+        }
     }
 
     private synchronized void reportHomeLinks(boolean hasRoamed) {

@@ -6,7 +6,6 @@ import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -15,6 +14,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -120,7 +120,7 @@ public record PathHandler(OverlayNode node) {
     }
 
     private static Duration timeout(@Nullable String text, Duration byDefault) {
-        Duration timeout = BadInput.validated("timeout: ", () -> text == null ? byDefault : NodeFile.duration(text));
+        Duration timeout = BadInput.validated("timeout: ", () -> text == null ? byDefault : Durations.parseUnbounded(text));
         if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new BadInput("invalid timeout " + text + ": expected more than 0s and at most 1m");
         }
