@@ -110,8 +110,8 @@ final class CaptureCommand extends ConsoleCommand implements Callable<Integer> {
                 client.stop();
             }
             if (!done.await(DRAIN_SECONDS, TimeUnit.SECONDS)) {
-                err().println(
-                        "the capture is incomplete: its last packets were not written within " + DRAIN_SECONDS + " s");
+                err().println("the capture is incomplete: its last packets were not written within " + DRAIN_SECONDS
+                        + " s");
             }
         } catch (IOException e) {
             err().println("cannot stop the capture: " + OneLine.of(e));

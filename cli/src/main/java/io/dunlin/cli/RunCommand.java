@@ -220,7 +220,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 out().println(
-                        "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
+                                "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
                 changes.start(() -> host.reload(config + " has changed"));

@@ -43,7 +43,8 @@ final class StackCommand extends CommandGroup {
 
         @Override
         final List<String> arguments() {
-            return DockerArguments.of(spec().root().commandLine().getParseResult().expandedArgs())
+            return DockerArguments.of(
+                            spec().root().commandLine().getParseResult().expandedArgs())
                     .docker();
         }
     }

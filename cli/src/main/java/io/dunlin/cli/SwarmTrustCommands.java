@@ -22,7 +22,8 @@ final class SwarmTrustCommands {
 
     /** Parses the value of an option as a duration, in seconds. */
     static int seconds(String option, String text) {
-        long seconds = BadInput.validated(option + " ", () -> Durations.parseUnbounded(text).toSeconds());
+        long seconds = BadInput.validated(
+                option + " ", () -> Durations.parseUnbounded(text).toSeconds());
         if (seconds != (int) seconds) {
             throw new BadInput(option + " " + text + " is out of range: expected at most 68 years");
         }

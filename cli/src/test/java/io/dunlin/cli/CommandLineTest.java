@@ -329,7 +329,8 @@ class CommandLineTest {
                 """);
         var command = new RunCommand();
         new CommandLine(command).parseArgs("--config", file.toString(), "--dns", "192.0.2.1", "--dns", "[fd00::1]:54");
-        UpstreamConfig upstream = command.plan(InterfaceAddress::require).node().names().upstream();
+        UpstreamConfig upstream =
+                command.plan(InterfaceAddress::require).node().names().upstream();
         assertThat(upstream)
                 .isEqualTo(UpstreamConfig.of(List.of())
                         .servers(List.of(new InetSocketAddress("192.0.2.1", 53), new InetSocketAddress("fd00::1", 54)))

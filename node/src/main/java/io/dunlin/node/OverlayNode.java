@@ -159,7 +159,8 @@ public final class OverlayNode implements AutoCloseable {
      * if gossip is not configured.
      */
     public Optional<HostPort> gossipAddress() {
-        return node.membership.member()
+        return node.membership
+                .member()
                 .map(ClusterMember::address)
                 .map(address -> new HostPort(IpAddress.of(address.getAddress()).toString(), address.getPort()));
     }
@@ -255,7 +256,8 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if the node does not use encrypted gossip
      */
     public void rotateKeys() {
-        node.membership.keys()
+        node.membership
+                .keys()
                 .orElseThrow(() -> new IllegalStateException("node \"" + name()
                         + "\" has no keys to rotate: key rotation requires encrypted gossip (GossipConfig.encrypted)"))
                 .rotate();

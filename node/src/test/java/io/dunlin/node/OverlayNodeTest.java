@@ -51,7 +51,8 @@ class OverlayNodeTest {
         try (var node = start("west", "127.0.7.1")) {
             var network = node.network(backend());
             var endpoint = network.attach(EndpointSpec.named("web.1").inMemory());
-            var remote = network.remote(RemoteSpec.named("db").address("10.0.0.9").vtep("127.0.7.2"));
+            var remote =
+                    network.remote(RemoteSpec.named("db").address("10.0.0.9").vtep("127.0.7.2"));
             var service = network.service(ServiceSpec.named("web"));
 
             assertThat(node.networks().getFirst()).isSameAs(network);

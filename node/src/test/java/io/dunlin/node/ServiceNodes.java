@@ -40,7 +40,11 @@ final class ServiceNodes {
     }
 
     static @Nullable Service service(OverlayNetwork network, String name) {
-        return network.parts().explainer.directory().table().service(network.vni().value(), name);
+        return network.parts()
+                .explainer
+                .directory()
+                .table()
+                .service(network.vni().value(), name);
     }
 
     /** Waits until exactly these backends of "web" are healthy. */

@@ -243,9 +243,8 @@ class ServiceNodesTest {
             var heard = new ServiceRecord(onTwo.vni(), ServiceSpec.named("web").vip("10.30.0.9"), "n3", 1);
             NodeAssembly parts = two.parts();
             synchronized (parts.lock) {
-                parts.services
-                        .apply(new RowChange.Added(
-                                new Row(ServiceRecord.TABLE, heard.key(), heard.encode(), "n3", 1, 1)));
+                parts.services.apply(
+                        new RowChange.Added(new Row(ServiceRecord.TABLE, heard.key(), heard.encode(), "n3", 1, 1)));
                 parts.services.publishAndNotify();
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))

@@ -33,7 +33,8 @@ public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
             throw new BadInput(values.source(Option.ALLOW_MODE) + " has no effect without rules: add allow-from=RULE");
         }
         return BadInput.validated(
-                values.source(Option.ALLOW_FROM) + ": ", () -> mode.orElse(AccessMode.ENFORCE).policy(rules));
+                values.source(Option.ALLOW_FROM) + ": ",
+                () -> mode.orElse(AccessMode.ENFORCE).policy(rules));
     }
 
     private static Map<String, String> labels(OptionValues values) {
@@ -42,6 +43,7 @@ public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
             labels.put(pair[0], pair.length == 1 ? "" : pair[1]);
         }
         return BadInput.validated(
-                values.source(Option.LABEL) + ": ", () -> EndpointOptions.DEFAULT.labels(labels).labels());
+                values.source(Option.LABEL) + ": ",
+                () -> EndpointOptions.DEFAULT.labels(labels).labels());
     }
 }

@@ -115,7 +115,8 @@ public record AgentOptions(
                     + MemberValues.MAX_JOIN + ", and a few are enough");
         }
         var _ = BadInput.validated(
-                values.source(Option.SUBNET) + ": ", () -> networkSettings(network).spec(network.orElse("default")));
+                values.source(Option.SUBNET) + ": ",
+                () -> networkSettings(network).spec(network.orElse("default")));
     }
 
     /** Returns how messages name the options. */

@@ -248,7 +248,9 @@ public final class NodeAssembly {
                     (to, message) -> membership.member().ifPresent(member -> member.sendReliably(to, message)),
                     membership.newAuthenticator(),
                     entropy,
-                    task -> BlockingThreads.builder().name("dunlin-peer-query-" + name).start(task),
+                    task -> BlockingThreads.builder()
+                            .name("dunlin-peer-query-" + name)
+                            .start(task),
                     errors);
             this.flows = new FlowReports(env, membership, networks, peerStatuses, recent, queries);
             this.explainer = new NodeExplainAdapter(
@@ -361,8 +363,8 @@ public final class NodeAssembly {
                     names,
                     services,
                     routes);
-            var ports = new PublishedPorts(
-                    env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
+            var ports =
+                    new PublishedPorts(env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
             return new AttachedNetwork(
                     state, endpoints, reservations, remotes, catalog, own, backends, policies, ports, new FacadeSlot());
         }

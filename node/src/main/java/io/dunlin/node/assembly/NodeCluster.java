@@ -196,8 +196,8 @@ final class NodeCluster {
             membership.setAddresses(managers.addresses(env.dataPath(), others, env.nanoClock()));
             return;
         }
-        GossipedAddresses started = GossipedAddresses.start(
-                config, env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
+        GossipedAddresses started =
+                GossipedAddresses.start(config, env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
         shutdown.add(Component.ADDRESSES, started::stop);
         membership.setAddresses(started);
         addresses = started;

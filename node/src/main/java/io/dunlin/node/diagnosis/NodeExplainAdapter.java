@@ -153,7 +153,9 @@ public record NodeExplainAdapter(
 
     @Override
     public List<PeerEndpoint> remoteEndpoints(int vni) {
-        return attached.find(vni).map(network -> network.state().peerEndpoints(_ -> true)).orElse(List.of());
+        return attached.find(vni)
+                .map(network -> network.state().peerEndpoints(_ -> true))
+                .orElse(List.of());
     }
 
     @Override
@@ -215,7 +217,10 @@ public record NodeExplainAdapter(
 
     @Override
     public boolean hasKeysWith(String peer) {
-        return membership.keys().filter(keys -> keys.protection().containsKey(peer)).isPresent();
+        return membership
+                .keys()
+                .filter(keys -> keys.protection().containsKey(peer))
+                .isPresent();
     }
 
     @Override

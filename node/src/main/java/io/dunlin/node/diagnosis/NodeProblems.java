@@ -87,7 +87,8 @@ public record NodeProblems(
         }
         if (peer.path().state() != PeerPath.State.BLOCKED) {
             if (peers.isUdpBlocked(peer.name())) {
-                return Optional.of(NodeTraversal.blockedUdp(subject, env.config().port()));
+                return Optional.of(
+                        NodeTraversal.blockedUdp(subject, env.config().port()));
             }
             PeerPath direct = paths.direct(peer.name());
             if (direct == null || direct.state() != PeerPath.State.BLOCKED) {

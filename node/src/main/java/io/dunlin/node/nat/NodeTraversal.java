@@ -149,11 +149,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
 
     /** Returns the record that describes this node to its peers. */
     public NodeRecord record() {
-        var ordinary = NodeRecord.of(
-                        env.config().port(),
-                        env.reachedAt(),
-                        dataPaths.port(),
-                        prober.discriminator())
+        var ordinary = NodeRecord.of(env.config().port(), env.reachedAt(), dataPaths.port(), prober.discriminator())
                 .withPolicies();
         PathAgent current = agent;
         return current == null
@@ -293,8 +289,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
         if (snapshot == null || snapshot.answeredNanos().isEmpty()) {
             return null;
         }
-        long ageNanos =
-                env.nanoClock().getAsLong() - snapshot.answeredNanos().getAsLong();
+        long ageNanos = env.nanoClock().getAsLong() - snapshot.answeredNanos().getAsLong();
         return env.now().minusMillis(TimeUnit.NANOSECONDS.toMillis(ageNanos));
     }
 
@@ -310,8 +305,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
         }
         PathAgent paths = agent;
         NatReport nat = paths == null ? new NatReport(NatReport.Type.UNKNOWN, List.of()) : paths.nat();
-        return PathReports.reachability(
-                env.name(), current, nat, gossipPort, dataPaths.port());
+        return PathReports.reachability(env.name(), current, nat, gossipPort, dataPaths.port());
     }
 
     /** Returns the problems that concern this node's own reachability. */

@@ -158,7 +158,8 @@ public final class PathAgent {
                 (peer, timeout, result) -> finder.ping(peer, timeout, path -> result.accept(path.isPresent()), now()),
                 nanoClock);
         this.sockets = new PathSockets(name, underlay.address(), dataPaths, node::isOverlay);
-        this.agent = new Agent<>("paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, errors);
+        this.agent =
+                new Agent<>("paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, errors);
     }
 
     /** Starts the thread, in the network namespace of the caller. */

@@ -213,7 +213,11 @@ public final class LocalEndpoints {
                 network.assign(endpoint.name(), addresses, address -> new Route.Local(device, record.macOf(address)));
                 String service = endpoint.service();
                 if (service != null) {
-                    clients.serve(network.vni(), List.of(service), addresses, network.spec().subnets());
+                    clients.serve(
+                            network.vni(),
+                            List.of(service),
+                            addresses,
+                            network.spec().subnets());
                 }
                 List<IpAddress> gateways = network.plan().gatewaysOf(endpoint);
                 names.attached(network.vni(), network.spec(), endpoint, options.isAnsweredAnywhere(), gateways);

@@ -115,8 +115,8 @@ public final class NetworkEgress {
             return endpoint;
         }
         NamespaceInfo namespaceInfo = namespaceOf(endpoint);
-        boolean isUnmanaged = namespaceInfo.equals(NamespaceInfo.NONE)
-                || devices.isOwnNamespace(namespaceInfo.namespace());
+        boolean isUnmanaged =
+                namespaceInfo.equals(NamespaceInfo.NONE) || devices.isOwnNamespace(namespaceInfo.namespace());
         return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
     }
 

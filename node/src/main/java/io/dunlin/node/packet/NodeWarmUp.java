@@ -25,7 +25,8 @@ public record NodeWarmUp(
     private static final int BUSY_PACKETS = 1000;
 
     public boolean dataPath() throws IOException {
-        Platform.Loop loop = env.platform().openLoop(env.dataPath(), env.config().offloads());
+        Platform.Loop loop =
+                env.platform().openLoop(env.dataPath(), env.config().offloads());
         if (loop == null) {
             return false;
         }

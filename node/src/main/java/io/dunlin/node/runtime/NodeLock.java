@@ -91,8 +91,8 @@ public final class NodeLock {
             long remainingNanos;
             synchronized (this) {
                 if (changeDepth > 0) {
-                    throw new IllegalStateException("a watcher of node \"" + node
-                            + "\" must not block waiting for state changes on that node");
+                    throw new IllegalStateException(
+                            "a watcher of node \"" + node + "\" must not block waiting for state changes on that node");
                 }
                 Optional<T> found = condition.get();
                 remainingNanos = deadline - nanoClock.getAsLong();

@@ -254,9 +254,8 @@ class ForgedIdentityTest {
         apply(new Command.CreateNetwork(isAttachable ? network : network.ingress()));
         for (String name : List.of("db", "api", "web")) {
             ServiceEntry service = ServiceCodec.entry(name, "n", ServiceSpec.named(name));
-            var settings = new TreeMap<>(
-                    PolicyCodec.with(service, name.equals("db") ? RULES : AccessPolicy.OPEN)
-                            .settings());
+            var settings = new TreeMap<>(PolicyCodec.with(service, name.equals("db") ? RULES : AccessPolicy.OPEN)
+                    .settings());
             settings.put(ServiceKeys.RUN, "{}");
             apply(new Command.CreateService(service.settings(settings)));
         }

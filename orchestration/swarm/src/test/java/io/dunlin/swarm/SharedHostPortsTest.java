@@ -45,8 +45,7 @@ class SharedHostPortsTest {
     private volatile Map<String, List<OfferedService>> offered = Map.of();
 
     private static ServiceEntry withoutTasks(String name, PublishedPort port) {
-        return PortCodec.set(
-                ServiceCodec.entry(name, SteppedSwarm.NETWORK, ServiceSpec.named(name)), List.of(port));
+        return PortCodec.set(ServiceCodec.entry(name, SteppedSwarm.NETWORK, ServiceSpec.named(name)), List.of(port));
     }
 
     private static Command create(String name, PublishedPort port, int replicas) {

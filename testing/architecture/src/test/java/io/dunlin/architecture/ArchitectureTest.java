@@ -34,7 +34,6 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
             .importPackages("io.dunlin");
 
-
     private static final DescribedPredicate<JavaClass> JDK_AND_ANNOTATIONS =
             resideInAnyPackage("java..", "javax..", "jdk..", "org.jspecify..").as("the JDK and JSpecify");
 

@@ -113,8 +113,8 @@ public class ServedPathBenchmark {
         var stage = new ServiceStage(new ServiceFlows(flows, services, networks), counters, limit);
         var esp = new EspContexts();
         var transit = Transit.unused(socket, counters);
-        outbound = new OutboundPath(
-                outboundBatch, 0, socket, transit, esp, stage, counters, limit, new PathMtus(), null);
+        outbound =
+                new OutboundPath(outboundBatch, 0, socket, transit, esp, stage, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
         inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, stage, counters, limit, probes);
         isInOrder = true;

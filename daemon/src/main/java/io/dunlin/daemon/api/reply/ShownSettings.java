@@ -33,7 +33,8 @@ final class ShownSettings {
     static Map<String, List<String>> of(TaskSpec spec, Replicas replicas) {
         var shown = new ShownSettings();
         for (ServiceSetting setting : ServiceSetting.GENERAL) {
-            String name = setting.usage().substring("--".length(), setting.usage().indexOf(' '));
+            String name =
+                    setting.usage().substring("--".length(), setting.usage().indexOf(' '));
             setting.format(spec, replicas).ifPresent(value -> shown.add(name, value));
         }
         spec.mounts().forEach(value -> shown.add(TaskOption.MOUNT.name(), value));

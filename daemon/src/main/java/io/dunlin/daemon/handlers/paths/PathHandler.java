@@ -120,7 +120,8 @@ public record PathHandler(OverlayNode node) {
     }
 
     private static Duration timeout(@Nullable String text, Duration byDefault) {
-        Duration timeout = BadInput.validated("timeout: ", () -> text == null ? byDefault : Durations.parseUnbounded(text));
+        Duration timeout =
+                BadInput.validated("timeout: ", () -> text == null ? byDefault : Durations.parseUnbounded(text));
         if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new BadInput("invalid timeout " + text + ": expected more than 0s and at most 1m");
         }

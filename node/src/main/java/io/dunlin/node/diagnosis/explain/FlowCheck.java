@@ -87,7 +87,8 @@ final class FlowCheck {
     private boolean isEncrypted() {
         return !isLocal()
                 && (flow.source().network().isEncrypted()
-                        || node.paths().find(peer)
+                        || node.paths()
+                                .find(peer)
                                 .filter(path -> path.kind() != PathStatus.Kind.DIRECT)
                                 .isPresent());
     }

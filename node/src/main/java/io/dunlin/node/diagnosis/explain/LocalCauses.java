@@ -60,7 +60,9 @@ public record LocalCauses(NodeView node, NetworkSpec network) implements Failure
     }
 
     private Optional<String> outage(String peer) {
-        return peer.isEmpty() || peer.equals(node.name()) ? Optional.empty() : node.paths().outage(peer);
+        return peer.isEmpty() || peer.equals(node.name())
+                ? Optional.empty()
+                : node.paths().outage(peer);
     }
 
     /** Returns why a name has no address. */

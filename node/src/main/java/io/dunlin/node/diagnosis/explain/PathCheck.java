@@ -53,7 +53,8 @@ record PathCheck(@Nullable PathStatus path, boolean isAnswered, int sent, int ar
                 probes.add(large);
                 if (answered(probes).findAny().isPresent()) {
                     PathProber.commonMtusBelow(size)
-                            .forEach(each -> probes.add(new Probe(each, node.paths().probe(peer, each))));
+                            .forEach(each ->
+                                    probes.add(new Probe(each, node.paths().probe(peer, each))));
                 }
                 probes.add(new Probe(0, node.paths().probe(peer, 0)));
                 Futures.awaitUpTo(large.roundTrip(), ROUND);

@@ -148,7 +148,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
     }
 
     private boolean isDown(String peer) {
-        return node.nodes().find(peer)
+        return node.nodes()
+                .find(peer)
                 .filter(status -> status.state() == PeerStatus.State.FAILED)
                 .isPresent();
     }

@@ -101,7 +101,8 @@ public final class HostSockets implements EventLoop, Runnable {
     public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
-        var thread = Thread.ofPlatform().name("dunlin-host-sockets-" + node).daemon().unstarted(sockets);
+        var thread =
+                Thread.ofPlatform().name("dunlin-host-sockets-" + node).daemon().unstarted(sockets);
         sockets.thread = thread;
         return namespace.call(() -> {
             thread.start(); // The new thread inherits the node's network namespace, so its sockets are opened there.

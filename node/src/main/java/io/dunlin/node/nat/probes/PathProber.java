@@ -135,8 +135,8 @@ public final class PathProber implements ProbeStage.Prober {
         this.wallClock = wallClock;
         this.errors = errors;
         this.discriminator = random.nextInt(1, Integer.MAX_VALUE);
-        this.agent =
-                new Agent<>("probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, errors);
+        this.agent = new Agent<>(
+                "probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, errors);
     }
 
     /**

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param member the endpoint, or null if it takes no part in multicast
  */
 public record EndpointGroups(
-        NetworkSpec network, GroupDirectory directory, @Nullable GroupMember member) implements MulticastLink {
+        NetworkSpec network,
+        GroupDirectory directory,
+        @Nullable GroupMember member) implements MulticastLink {
     @Override
     public void join(IpAddress group) {
         if (!GroupAddress.isMulticast(group.high(), group.low())) {

@@ -82,7 +82,10 @@ public final class NetworkState {
         this.vni = Objects.requireNonNull(spec.vni());
         this.plan = new SubnetPlan(spec, addresses.gateways(spec.name()), mtu);
         this.zone = new ZoneSpec(
-                spec.name(), spec.subnets(), spec.isInternal(), env.config().names().ttlSeconds());
+                spec.name(),
+                spec.subnets(),
+                spec.isInternal(),
+                env.config().names().ttlSeconds());
     }
 
     public NetworkSpec spec() {
@@ -160,7 +163,10 @@ public final class NetworkState {
         synchronized (lock) {
             return peers.endpoints(vni, claim -> nameFilter.test(RowKey.name(claim.key()))).stream()
                     .map(claim -> new PeerEndpoint(
-                            RowKey.name(claim.key()), claim.owner(), claim.endpoint().addresses(), claim.isRetained()))
+                            RowKey.name(claim.key()),
+                            claim.owner(),
+                            claim.endpoint().addresses(),
+                            claim.isRetained()))
                     .toList();
         }
     }
@@ -175,7 +181,8 @@ public final class NetworkState {
         synchronized (lock) {
             requireOpen();
             if (names.contains(name)) {
-                throw new IllegalStateException("network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
+                throw new IllegalStateException(
+                        "network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
             }
             for (IpAddress address : addresses) {
                 String subject = "endpoint \"" + name + "\"";
@@ -187,8 +194,8 @@ public final class NetworkState {
                 }
                 NameInNetwork service = definitions.ownerOf(vni, address);
                 if (service != null) {
-                    throw new IllegalStateException(
-                            subject + ": address " + address + " is the VIP of service \"" + service.lowerCase() + "\"");
+                    throw new IllegalStateException(subject + ": address " + address + " is the VIP of service \""
+                            + service.lowerCase() + "\"");
                 }
             }
         }

@@ -42,11 +42,7 @@ final class EndpointGuards {
         Map<String, AccessPolicy> before = applied.get(endpoint);
         boolean isRunning = before != null;
         if (!byService.equals(isRunning ? before : Map.of())) {
-            guards.put(
-                            vni,
-                            endpoint.spec().addresses(),
-                            byService,
-                            () -> isRunning ? clientPorts(endpoint) : Set.of());
+            guards.put(vni, endpoint.spec().addresses(), byService, () -> isRunning ? clientPorts(endpoint) : Set.of());
         }
         applied.put(endpoint, byService);
         if (!byService.isEmpty()
@@ -93,8 +89,7 @@ final class EndpointGuards {
         try {
             return env.platform().callInNamespace(spec.place(), () -> ClientPorts.ofNamespace(spec.addresses()));
         } catch (IOException e) {
-            env.errors()
-                    .record("cannot list the open connections of an endpoint, so its first rule may reset them", e);
+            env.errors().record("cannot list the open connections of an endpoint, so its first rule may reset them", e);
             return Set.of();
         }
     }

@@ -225,8 +225,7 @@ public final class LocalBackends {
     private static ServiceRole requireRole(Attachment endpoint) {
         ServiceRole role = endpoint.record().role();
         if (role == null) {
-            throw new IllegalStateException(
-                    "endpoint \"" + endpoint.name() + "\" is not a backend of any service");
+            throw new IllegalStateException("endpoint \"" + endpoint.name() + "\" is not a backend of any service");
         }
         return role;
     }

@@ -232,7 +232,9 @@ public final class LocalServices {
         if (member == null) {
             return;
         }
-        if (membership.addresses().distributesService(network.name(), record.spec().name())) {
+        if (membership
+                .addresses()
+                .distributesService(network.name(), record.spec().name())) {
             member.withdrawService(record.key()); // An earlier definition may have been announced.
         } else {
             member.announce(record);

@@ -175,9 +175,7 @@ public final class ServicePolicies {
             return outsideClients.computeIfAbsent(
                     endpoint,
                     _ -> new OutsideClients(
-                            guards,
-                            network.vni(),
-                            endpoint.spec().addresses().getFirst()));
+                            guards, network.vni(), endpoint.spec().addresses().getFirst()));
         }
     }
 
@@ -288,7 +286,8 @@ public final class ServicePolicies {
         // An endpoint admits the union of its services' rules, so a gossiped policy could loosen a managed one.
         Set<String> owned = managed.keySet();
         boolean isManaged = policies.entrySet().stream()
-                .anyMatch(entry -> owned.contains(entry.getKey()) && !entry.getValue().isAudit());
+                .anyMatch(entry ->
+                        owned.contains(entry.getKey()) && !entry.getValue().isAudit());
         if (isManaged) {
             policies.keySet().retainAll(owned);
         }
@@ -349,7 +348,10 @@ public final class ServicePolicies {
     }
 
     private @Nullable Table table() {
-        return membership.member().map(member -> member.table(PolicyRecord.TABLE)).orElse(null);
+        return membership
+                .member()
+                .map(member -> member.table(PolicyRecord.TABLE))
+                .orElse(null);
     }
 
     private String subject() {

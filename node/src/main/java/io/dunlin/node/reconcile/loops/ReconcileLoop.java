@@ -62,7 +62,9 @@ public final class ReconcileLoop implements AutoCloseable {
         Worker(ResourceReconciler reconciler, String name) {
             this.name = name;
             this.reconciler = reconciler;
-            this.thread = BlockingThreads.builder().name("dunlin-reconcile-" + name.replace(' ', '-')).unstarted(RestartingLoop.of(this::run));
+            this.thread = BlockingThreads.builder()
+                    .name("dunlin-reconcile-" + name.replace(' ', '-'))
+                    .unstarted(RestartingLoop.of(this::run));
         }
 
         private Duration reconcileOnce() {

@@ -75,7 +75,11 @@ public final class GossipedAddresses implements AddressAuthority {
         this.protocol = protocol;
         this.timeout = timeout;
         this.agent = new Agent<>(
-                "addresses", Agent.thread("dunlin-address-allocator-" + self), protocol::onMessage, protocol::flush, errors);
+                "addresses",
+                Agent.thread("dunlin-address-allocator-" + self),
+                protocol::onMessage,
+                protocol::flush,
+                errors);
     }
 
     /**

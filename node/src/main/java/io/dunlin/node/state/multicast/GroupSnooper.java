@@ -36,8 +36,8 @@ public final class GroupSnooper {
         this.directory = directory;
         this.sender = sender;
         this.nanoClock = nanoClock;
-        this.agent =
-                new Agent<>("multicast groups", Agent.thread("dunlin-multicast-snooper-" + node), this::apply, () -> {}, errors);
+        this.agent = new Agent<>(
+                "multicast groups", Agent.thread("dunlin-multicast-snooper-" + node), this::apply, () -> {}, errors);
     }
 
     public void start() {

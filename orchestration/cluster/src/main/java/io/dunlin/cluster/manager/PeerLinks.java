@@ -78,8 +78,10 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
         PeerQueue(String node) {
             this.node = node;
-            this.thread =
-                    Thread.ofPlatform().daemon().name("dunlin-raft-sender-" + node).start(RestartingLoop.of(this));
+            this.thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("dunlin-raft-sender-" + node)
+                    .start(RestartingLoop.of(this));
         }
 
         void offer(byte[] message) {

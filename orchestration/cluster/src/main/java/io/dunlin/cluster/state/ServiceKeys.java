@@ -71,9 +71,8 @@ public final class ServiceKeys {
      * codecs declare their constants in this way, so a badly named key fails every test that stores a service.
      */
     public static String declare(String key, Trait... intended) {
-        List<Trait> actual = Stream.of(Trait.values())
-                .filter(trait -> trait.appliesTo(key))
-                .toList();
+        List<Trait> actual =
+                Stream.of(Trait.values()).filter(trait -> trait.appliesTo(key)).toList();
         if (!Set.copyOf(actual).equals(Set.of(intended))) {
             throw new IllegalArgumentException("the spelling of the key " + key + " gives it the traits " + actual
                     + ", not " + List.of(intended) + ": rename it");

@@ -34,7 +34,8 @@ public record ServiceSize(long ownBytes, long previousBytes, long bytesPerTask) 
     /** Returns the total length of a service's settings, in characters. */
     public static long characters(ServiceEntry service) {
         return service.settings().entrySet().stream()
-                .mapToLong(each -> (long) each.getKey().length() + each.getValue().length())
+                .mapToLong(
+                        each -> (long) each.getKey().length() + each.getValue().length())
                 .sum();
     }
 

@@ -25,8 +25,7 @@ public final class ServiceVersions {
     private static final String IS_AUTOMATIC = "before.isAutomatic";
 
     /** The annotation in which the Engine API counts updates that change nothing, only to advance the revision. */
-    private static final String UNCHANGED_UPDATES =
-            ServiceKeys.EXTENDED_PREFIX + "annotation.docker.unchanged-updates";
+    private static final String UNCHANGED_UPDATES = ServiceKeys.EXTENDED_PREFIX + "annotation.docker.unchanged-updates";
 
     // These keys stand for the parts of a definition that are not settings.
     private static final String PORTS = "entry.ports";

@@ -19,9 +19,12 @@ class ServiceKeysTest {
         assertThat(ServiceKeys.declare(key, traits)).isEqualTo(key);
         ServiceEntry service = EMPTY.settings(new TreeMap<>(Map.of(key, "value")));
         Map<Trait, Boolean> observed = Map.of(
-                SENT_TO_NODES, service.withoutTasks().settings().containsKey(key),
-                BOOKKEEPING, !ServiceVersions.differ(EMPTY, service),
-                EXTENDED, ServiceEntry.minLevel(service.settings()) == ClusterState.EXTENDED_LEVEL);
+                SENT_TO_NODES,
+                service.withoutTasks().settings().containsKey(key),
+                BOOKKEEPING,
+                !ServiceVersions.differ(EMPTY, service),
+                EXTENDED,
+                ServiceEntry.minLevel(service.settings()) == ClusterState.EXTENDED_LEVEL);
         assertThat(observed.keySet()).as(key).filteredOn(observed::get).containsExactlyInAnyOrder(traits);
     }
 

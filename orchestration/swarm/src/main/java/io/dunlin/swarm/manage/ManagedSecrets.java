@@ -141,9 +141,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
         ClusterStore manager = member.requireManager();
         Optional<SecretEntry> stored = manager.read(state -> state.secrets().named(credentials));
         return stored.isPresent()
-                && CredentialsCodec.read(manager.decrypt(stored.get()))
-                        .server()
-                        .equalsIgnoreCase(server);
+                && CredentialsCodec.read(manager.decrypt(stored.get())).server().equalsIgnoreCase(server);
     }
 
     /** Encrypts and commits a secret, a config or registry credentials. */

@@ -85,7 +85,10 @@ final class TaskSummaries {
                 .map(NodeEntry::id)
                 .collect(Collectors.toSet());
         TaskPlanner.Step step = TaskPlanner.preview(
-                state, services.stream().map(parsed::get).toList(), down, host.clock().millis());
+                state,
+                services.stream().map(parsed::get).toList(),
+                down,
+                host.clock().millis());
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
         var summaries = new HashMap<String, Summary>();

@@ -42,8 +42,9 @@ final class AddressRequestQueue {
         this.rejectionListener = rejectionListener;
         this.membership = membership;
         this.host = host;
-        this.thread =
-                BlockingThreads.builder().name("dunlin-address-requests-" + node).start(RestartingLoop.of(this::run));
+        this.thread = BlockingThreads.builder()
+                .name("dunlin-address-requests-" + node)
+                .start(RestartingLoop.of(this::run));
     }
 
     /**

@@ -71,7 +71,9 @@ final class ManagedGossipKeys implements AutoCloseable {
         if (retiring.size() < MAX_RETIRING) {
             retiring.computeIfAbsent(
                     key,
-                    _ -> BlockingThreads.builder().name("dunlin-gossip-key-retirement").start(() -> retireLater(key)));
+                    _ -> BlockingThreads.builder()
+                            .name("dunlin-gossip-key-retirement")
+                            .start(() -> retireLater(key)));
         }
     }
 

@@ -9,8 +9,8 @@ import io.dunlin.ipam.Address;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
-import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.node.state.addresses.IpamAddresses;
+import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -59,7 +59,9 @@ final class SwarmAllocations implements Allocations {
             attachment.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
             aliases.put(lowerCase(service.name()), attachment.aliases());
             try {
-                specs.put(lowerCase(service.name()), Optional.of(cache.get(service).spec(attachment)));
+                specs.put(
+                        lowerCase(service.name()),
+                        Optional.of(cache.get(service).spec(attachment)));
             } catch (IllegalStateException _) {
                 specs.put(lowerCase(service.name()), Optional.empty()); // SwarmServices reports the error.
             }

@@ -45,11 +45,7 @@ class GrantedHostnamesTest {
 
     private Optional<String> hostname(TaskSpec spec, String network) throws IOException {
         var task = TaskEntry.of(
-                "t",
-                "s",
-                2,
-                manager.node(),
-                TaskCodec.of(spec, Replicas.of(2)).run());
+                "t", "s", 2, manager.node(), TaskCodec.of(spec, Replicas.of(2)).run());
         return manager.requireManager().read(state -> new GrantedHostnames().of(state, task, network));
     }
 

@@ -29,7 +29,8 @@ record RandomDefinitions(Choices choose) {
         ServiceDefinition service =
                 ServiceDefinition.of(ServiceSpec.named(name).port(80)).network(choose.of("front", "back", "ingress"));
         if (!choose.oneIn(8)) {
-            service = service.tasks(TaskSpec.of(choose.of("program", "image"), command())).replicas(mode());
+            service = service.tasks(TaskSpec.of(choose.of("program", "image"), command()))
+                    .replicas(mode());
         }
         for (int i = choose.below(4); i > 0; i--) {
             service = change(service);
@@ -69,7 +70,9 @@ record RandomDefinitions(Choices choose) {
     private ServiceDefinition changeOutsideTasks(ServiceDefinition service) {
         ServiceSpec plain = ServiceSpec.named(service.spec().name()).port(80);
         return switch (choose.below(9)) {
-            case 0 -> service.spec(choose.of(plain, plain.dnsRoundRobin(), plain.port(443).preferLocal()));
+            case 0 ->
+                service.spec(
+                        choose.of(plain, plain.dnsRoundRobin(), plain.port(443).preferLocal()));
             case 1 -> service.spec(plain.timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofSeconds(1 + choose.below(2)))));
             case 2, 3 ->
                 service.published(PublishedPort.parse(choose.of(
@@ -79,8 +82,7 @@ record RandomDefinitions(Choices choose) {
                         "published=8002,target=80,mode=host",
                         "published=8003,target=80,snat=true")));
             case 4 -> service.label(choose.of("team", "tier", "io.dunlin.allow-from"), choose.of("a", "b"));
-            case 5 ->
-                service.annotations(Map.of(choose.of("note", "docker.unchanged-updates"), choose.of("1", "2")));
+            case 5 -> service.annotations(Map.of(choose.of("note", "docker.unchanged-updates"), choose.of("1", "2")));
             case 6, 7 -> {
                 AccessPolicy rules = AccessPolicy.allowFrom("10.0.0.0/8", "192.168.0.0/16");
                 yield service.policy(choose.of(rules, rules.audit(), AccessPolicy.OPEN));

@@ -76,7 +76,8 @@ class RecordedOperationsTest {
         Swarm swarm = scenario.user.swarm;
         UpdatePolicy policy = UpdatePolicy.DEFAULT.failureAction(UpdatePolicy.FailureAction.ROLLBACK);
         for (Replicas replicas : List.of(Replicas.of(3), Replicas.onEveryNode())) {
-            ServiceDefinition good = ServiceDefinition.of(ServiceSpec.named("web").port(80))
+            ServiceDefinition good = ServiceDefinition.of(
+                            ServiceSpec.named("web").port(80))
                     .network("front")
                     .tasks(TaskSpec.image("good"))
                     .replicas(replicas.update(policy));
@@ -110,12 +111,13 @@ class RecordedOperationsTest {
         var _ = scenario.manager.raiseLevel(8);
         user.step(
                 "create",
-                () -> swarm.createService(ServiceDefinition.of(ServiceSpec.named("web").port(80))
-                        .network("front")
-                        .published(PublishedPort.parse("8080:80"))
-                        .policy(AccessPolicy.allowFrom("10.0.0.0/8"))
-                        .tasks(TaskSpec.image("good"))
-                        .replicas(Replicas.of(2).rollback(UpdatePolicy.DEFAULT))));
+                () -> swarm.createService(
+                        ServiceDefinition.of(ServiceSpec.named("web").port(80))
+                                .network("front")
+                                .published(PublishedPort.parse("8080:80"))
+                                .policy(AccessPolicy.allowFrom("10.0.0.0/8"))
+                                .tasks(TaskSpec.image("good"))
+                                .replicas(Replicas.of(2).rollback(UpdatePolicy.DEFAULT))));
         scenario.cluster.run(3);
         user.step("deploy", () -> swarm.updateService(null, "web", RecordedOperationsTest::redeploy));
         ServiceEntry original = user.entry("web").orElseThrow();
@@ -130,7 +132,8 @@ class RecordedOperationsTest {
                         () -> swarm.updateService(null, "web", same -> same),
                         () -> swarm.updateService(null, "web", RecordedOperationsTest::redeploy),
                         () -> swarm.rollBack(null, "web"),
-                        () -> swarm.revertService("web", swarm.service(null, "web").revision().index()));
+                        () -> swarm.revertService(
+                                "web", swarm.service(null, "web").revision().index()));
                 for (RecordingUser.Operation operation : operations) {
                     var _ = user.store(original, settings);
                     user.step("operation " + operations.indexOf(operation) + " on " + row.getFirst(), operation);

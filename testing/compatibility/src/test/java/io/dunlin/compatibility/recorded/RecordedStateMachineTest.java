@@ -55,8 +55,8 @@ class RecordedStateMachineTest {
         ClusterState state = manager.state;
         String id = "s" + choose.below(3);
         String task = "t" + choose.below(1000);
-        List<PublishedPort> ports = List.of(new PublishedPort(
-                        PublishedPort.Protocol.TCP, choose.of(0, 8000, 8001), 80, choose.oneIn(3)))
+        List<PublishedPort> ports = List.of(
+                        new PublishedPort(PublishedPort.Protocol.TCP, choose.of(0, 8000, 8001), 80, choose.oneIn(3)))
                 .subList(0, choose.below(2));
         if (state.service(id).isEmpty()) {
             Map<String, String> settings = Map.of("run", "{}", "run.kind", "image", "tasks.replicas", "1");
@@ -81,9 +81,13 @@ class RecordedStateMachineTest {
                                 1 + choose.below(2),
                                 choose.among(RecordingManager.WORKERS),
                                 before.settings().getOrDefault("run", ""))),
-                        state.tasks().stream().map(TaskEntry::id).limit(choose.below(2)).toList(),
+                        state.tasks().stream()
+                                .map(TaskEntry::id)
+                                .limit(choose.below(2))
+                                .toList(),
                         new TreeMap<>(),
-                        List.of(Command.UpdateService.ifUnchanged(before, after)).subList(0, choose.below(2)));
+                        List.of(Command.UpdateService.ifUnchanged(before, after))
+                                .subList(0, choose.below(2)));
             case 6, 7 ->
                 state.tasks().stream()
                         .filter(each -> !each.isWanted())
@@ -94,7 +98,8 @@ class RecordedStateMachineTest {
             case 8, 9, 10 ->
                 Command.UpdateService.ifUnchanged(
                         before,
-                        ServiceVersions.remember(before, after, choose.oneIn(2) ? Rollback.DEFINITION : Rollback.TASKS));
+                        ServiceVersions.remember(
+                                before, after, choose.oneIn(2) ? Rollback.DEFINITION : Rollback.TASKS));
             case 11, 12 -> Command.UpdateService.ifUnchanged(before, after);
             default -> new Command.UpdateService(id, ports, after.settings());
         };

@@ -87,14 +87,16 @@ final class RecordingManager implements ClusterMember, ClusterStore {
     RecordingManager(String origin, Transcript transcript) throws IOException {
         this.transcript = transcript;
         InstantSource clock = () -> Instant.ofEpochMilli(nowMillis);
-        host = new Host(
-                clock.withZone(ZoneOffset.UTC), () -> nowMillis * 1_000_000, this::advance, new SeededRandom());
+        host = new Host(clock.withZone(ZoneOffset.UTC), () -> nowMillis * 1_000_000, this::advance, new SeededRandom());
         if (origin.startsWith(NEW_SWARM)) {
             state = ClusterState.empty();
             node = "m";
             var entry = NodeEntry.of(node, node, Role.MANAGER, Integer.parseInt(origin.replace(NEW_SWARM, "")), 0);
             send(node, new Command.InitSwarm("swarm", entry, "root", IpamConfig.defaults(), 4789));
-            send(node, new Command.CreateNetwork(NetworkEntry.of("ingress-id", "ingress").ingress()));
+            send(
+                    node,
+                    new Command.CreateNetwork(
+                            NetworkEntry.of("ingress-id", "ingress").ingress()));
         } else {
             Path backup = new StoredSwarm(Path.of("stored", origin)).files().resolve("backup");
             state = Backup.read(backup).state();
@@ -236,7 +238,10 @@ final class RecordingManager implements ClusterMember, ClusterStore {
     @Override
     public String encryptSecret(String name, byte[] secret) {
         if (state.secrets().key().isEmpty() && raise(ClusterState.SECRETS_LEVEL) instanceof Outcome.Done) {
-            send(node, new Command.SealSecretsKey("key", new TreeMap<>(Map.of(state.roots().getFirst(), "sealed"))));
+            send(
+                    node,
+                    new Command.SealSecretsKey(
+                            "key", new TreeMap<>(Map.of(state.roots().getFirst(), "sealed"))));
         }
         return HexFormat.of().formatHex(secret);
     }

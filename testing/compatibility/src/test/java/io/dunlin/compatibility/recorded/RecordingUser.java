@@ -54,8 +54,9 @@ final class RecordingUser {
         try {
             var _ = operation.run();
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            transcript.add((e instanceof SwarmException rejected ? rejected.reason() : e.getClass().getSimpleName())
-                    + ": " + e.getMessage());
+            transcript.add((e instanceof SwarmException rejected
+                            ? rejected.reason()
+                            : e.getClass().getSimpleName()) + ": " + e.getMessage());
         }
         look();
     }
@@ -112,7 +113,8 @@ final class RecordingUser {
         for (boolean isWorker : List.of(true, false)) {
             manager.poseAsWorker(isWorker);
             for (SwarmService service : swarm.services()) {
-                String subject = (isWorker ? "worker" : "manager") + " lists " + service.spec().name();
+                String subject = (isWorker ? "worker" : "manager") + " lists "
+                        + service.spec().name();
                 recordIfChanged(subject, describe(service.definition()));
                 recordIfChanged(subject + " with status", status(service));
                 recordIfChanged(

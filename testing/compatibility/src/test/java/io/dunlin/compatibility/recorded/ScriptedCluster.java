@@ -46,7 +46,8 @@ final class ScriptedCluster {
     /** Sometimes causes or repairs a fault. */
     void disturb() {
         String worker = choose.among(RecordingManager.WORKERS);
-        SortedMap<String, String> labels = manager.state.node(worker).orElseThrow().labels();
+        SortedMap<String, String> labels =
+                manager.state.node(worker).orElseThrow().labels();
         switch (choose.below(20)) {
             case 0 -> manager.send(manager.node(), new Command.SetNode(worker, Availability.DRAIN, labels));
             case 1, 2, 3, 4 -> manager.send(manager.node(), new Command.SetNode(worker, Availability.ACTIVE, labels));
@@ -64,7 +65,8 @@ final class ScriptedCluster {
             manager.advance(Duration.ofSeconds(2));
             var _ = orchestrator.runRound();
             user.recordIfChanged(
-                    "scheduler errors", orchestrator.failures().stream().sorted().toList().toString());
+                    "scheduler errors",
+                    orchestrator.failures().stream().sorted().toList().toString());
             for (TaskEntry task : List.copyOf(manager.state.tasks())) {
                 if (!task.node().equals(silent)) {
                     work(task);

@@ -77,8 +77,8 @@ final class ServicePlan {
         this.service = entry.id();
         this.desired = desired;
         this.progress = ProgressCodec.update(entry);
-        boolean isRollingBack =
-                progress.filter(each -> each.isRollback() && !each.isCompleted()).isPresent();
+        boolean isRollingBack = progress.filter(each -> each.isRollback() && !each.isCompleted())
+                .isPresent();
         this.policy = isRollingBack
                 ? desired.replicas().rollback()
                 : desired.replicas().update();

@@ -50,8 +50,7 @@ public final class PortCodec {
                     OPTIONS,
                     ports.stream().map(port -> port.options().toString()).collect(Collectors.joining(";")));
         }
-        return service.publish(ports.stream().map(PortCodec::entry).toList())
-                .settings(settings);
+        return service.publish(ports.stream().map(PortCodec::entry).toList()).settings(settings);
     }
 
     private static String address(PublishedPort port) {

@@ -32,8 +32,7 @@ class ServiceCodecTest {
         assertThat(stored(FULL)).isEqualTo("""
                 {"name":"web","vips":["10.0.0.80"],"ports":["80:8080/tcp"],"mode":"vip","strategy":"least-flows","prefersLocal":true,\
                 "health":"tcp:8080","intervalMillis":5000,"timeoutMillis":2000,"retries":3}""");
-        assertThat(ServiceCodec.spec(ServiceCodec.entry("id", "network", FULL)))
-                .isEqualTo(FULL);
+        assertThat(ServiceCodec.spec(ServiceCodec.entry("id", "network", FULL))).isEqualTo(FULL);
     }
 
     @Test
@@ -41,7 +40,6 @@ class ServiceCodecTest {
         var settings = new TreeMap<>(
                 Map.of("spec", "{\"name\":\"old\",\"vips\":[\"10.0.0.1\"],\"mode\":\"vip\",\"later\":{\"a\":1}}"));
         var entry = new ServiceEntry("id", "network", "web", false, List.of(), List.of(), settings);
-        assertThat(ServiceCodec.spec(entry))
-                .isEqualTo(ServiceSpec.named("web").dnsRoundRobin());
+        assertThat(ServiceCodec.spec(entry)).isEqualTo(ServiceSpec.named("web").dnsRoundRobin());
     }
 }
