@@ -153,7 +153,7 @@ class DesiredStateTest {
     }
 
     private static Map<String, List<OfferedService>> swarm(String service, PublishedPort... ports) {
-        return Map.of("ops", List.of(new OfferedService(ServiceSpec.named(service), List.of(ports))));
+        return Map.of("ops", List.of(new OfferedService(ServiceSpec.named(service), List.of(ports), List.of())));
     }
 
     @Test

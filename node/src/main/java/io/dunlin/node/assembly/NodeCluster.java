@@ -102,10 +102,9 @@ final class NodeCluster {
         var lostPeers = new LostPeers(env.name(), forLostPeers, env.nanoClock(), lostPeersThread::schedule);
         RoutingOptions routing = traversal.start(gossip);
         NodeRecord self = traversal.record();
-        GossipConfig withListenAddress = withListenAddress(gossip);
         ClusterMember member = ClusterMember.start(
                 (complete, listener) -> startGossip(complete, listener, routing),
-                withListenAddress,
+                withListenAddress(gossip),
                 self,
                 new NodeRecordSigner(membership.newAuthenticator()),
                 withAllocationCheck(this::learn).andThen(lostPeers::learn),
@@ -165,7 +164,7 @@ final class NodeCluster {
         if (managers == null) {
             return onUpdates;
         }
-        CheckedGossip withAllocationCheck = CheckedGossip.start(
+        CheckedGossip checked = CheckedGossip.start(
                 env.name(),
                 managers,
                 onUpdates,
@@ -173,8 +172,8 @@ final class NodeCluster {
                 updates::reject,
                 env.nanoClock(),
                 env.errors());
-        shutdown.add(Component.ALLOCATION_CHECK, withAllocationCheck::stop);
-        return withAllocationCheck::learn;
+        shutdown.add(Component.ALLOCATION_CHECK, checked::stop);
+        return checked::learn;
     }
 
     /**

@@ -56,11 +56,8 @@ public final class Agent<M> {
 
     /** Returns an executor with one daemon thread of the given name. */
     public static ScheduledThreadPoolExecutor thread(String name) {
-        var executor = new ScheduledThreadPoolExecutor(1, task -> {
-            var thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        var executor = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory());
         executor.setRemoveOnCancelPolicy(true);
         return executor;
     }

@@ -83,9 +83,11 @@ public record NodeExplainAdapter(
     /** The number of connections per second, and in a burst, that other nodes' queries can make this node open. */
     private static final int MAX_ATTEMPTS = 10;
 
+    private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(2);
+
     public Responder responder() {
         var attempts = new RateLimit(MAX_ATTEMPTS, MAX_ATTEMPTS);
-        return new Responder(this, () -> attempts.tryAcquire(1, env.nanoClock().getAsLong()));
+        return new Responder(this, () -> attempts.tryAcquire(1, env.nanoClock().getAsLong()), SOURCE_TIMEOUT);
     }
 
     /** Explains a connection from an endpoint, which must still be attached. */

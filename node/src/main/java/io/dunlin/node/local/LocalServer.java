@@ -1,5 +1,6 @@
 package io.dunlin.node.local;
 
+import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
@@ -76,9 +77,7 @@ public final class LocalServer implements AutoCloseable {
         this.connections = new Connections(maxConnections);
         this.stepTimeout = stepTimeout;
         this.service = service;
-        this.timers = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().daemon().name(name + "-limits").factory());
-        timers.setRemoveOnCancelPolicy(true);
+        this.timers = Agent.thread(name + "-limits");
     }
 
     /**

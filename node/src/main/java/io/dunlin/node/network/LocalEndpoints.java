@@ -9,7 +9,6 @@ import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointGroups;
 import io.dunlin.node.network.endpoints.EndpointRequest;
-import io.dunlin.node.network.endpoints.IdentityHash;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
@@ -189,7 +188,7 @@ public final class LocalEndpoints {
                 network.requireFree(endpoint.name(), endpoint.addresses());
                 var record = new EndpointRecord(
                         network.vni(),
-                        membership.member().isEmpty() ? 0 : IdentityHash.macOf(endpoint, options),
+                        membership.member().isEmpty() ? 0 : request.identityMac(),
                         endpoint.addresses(),
                         ServiceRole.of(endpoint),
                         List.of(),

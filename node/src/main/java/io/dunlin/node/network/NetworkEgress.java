@@ -84,11 +84,7 @@ public final class NetworkEgress {
             throw new IllegalArgumentException(
                     subject + ": network \"" + network.name() + "\" is internal and has no gateway");
         }
-        if (options.looseDevice().isPresent()) { // the container engine that takes over the device also adds the routes
-            open(endpoint);
-            return endpoint;
-        }
-        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint, options);
         if (namespaceInfo.equals(NamespaceInfo.NONE)) { // there is no routing table to configure
             open(endpoint);
             return endpoint;
@@ -111,18 +107,17 @@ public final class NetworkEgress {
 
     /** Adds a default route, if the workload has none, so that its DNS queries to any server reach the node. */
     private EndpointSpec withDnsRoutes(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        if (options.looseDevice().isPresent()) {
-            return endpoint;
-        }
-        NamespaceInfo namespaceInfo = namespaceOf(endpoint);
+        NamespaceInfo namespaceInfo = namespaceOf(endpoint, options);
         boolean isUnmanaged =
                 namespaceInfo.equals(NamespaceInfo.NONE) || devices.isOwnNamespace(namespaceInfo.namespace());
         return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
     }
 
     /** Disregards the routes of a device that an earlier node has left, because that device may be replaced. */
-    private NamespaceInfo namespaceOf(EndpointSpec endpoint) throws IOException {
-        return platform.namespaceInfo(endpoint.place(), endpoint.device());
+    private NamespaceInfo namespaceOf(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        return options.looseDevice().isPresent()
+                ? NamespaceInfo.NONE // the container engine that takes over the device also adds the routes
+                : platform.namespaceInfo(endpoint.place(), endpoint.device());
     }
 
     private static EndpointSpec withDefaultRoutes(EndpointSpec endpoint, boolean yields, NamespaceInfo namespaceInfo) {

@@ -80,22 +80,19 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     private static DesiredNetwork withOtherSources(DesiredNetwork inFile, DesiredNetwork before) {
-        Set<String> attached = Stream.concat(inFile.endpoints().stream(), inFile.remotes().stream())
-                .map(DesiredState::lowerCaseName)
-                .collect(Collectors.toSet());
-        Set<String> offered =
-                inFile.services().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
-        Set<String> published =
-                inFile.ports().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
-        return inFile.endpoints(concat(
-                        inFile.endpoints(),
-                        notFromFile(before.endpoints()).filter(each -> !attached.contains(lowerCaseName(each)))))
-                .services(concat(
-                        inFile.services(),
-                        notFromFile(before.services()).filter(each -> !offered.contains(lowerCaseName(each)))))
-                .ports(concat(
-                        inFile.ports(),
-                        notFromFile(before.ports()).filter(each -> !published.contains(lowerCaseName(each)))));
+        List<? extends DesiredNetwork.Part> attached = Stream.concat(
+                        inFile.endpoints().stream(), inFile.remotes().stream())
+                .toList();
+        return inFile.endpoints(concat(inFile.endpoints(), surviving(before.endpoints(), attached)))
+                .services(concat(inFile.services(), surviving(before.services(), inFile.services())))
+                .ports(concat(inFile.ports(), surviving(before.ports(), inFile.ports())));
+    }
+
+    /** Returns the parts that came from other sources, and whose names the new file does not define. */
+    private static <T extends DesiredNetwork.Part> Stream<T> surviving(
+            List<T> before, List<? extends DesiredNetwork.Part> inFile) {
+        Set<String> defined = inFile.stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
+        return notFromFile(before).filter(each -> !defined.contains(lowerCaseName(each)));
     }
 
     /**

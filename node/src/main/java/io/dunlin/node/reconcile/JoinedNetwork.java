@@ -4,6 +4,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.RemoteEndpoint;
 import io.dunlin.node.reconcile.loops.AttachedEndpoint;
@@ -243,6 +244,18 @@ final class JoinedNetwork {
         }
     }
 
+    private record OpenedPort(OpenPort port) implements ResourceFactory.Handle {
+        @Override
+        public void close() throws IOException {
+            port.close();
+        }
+
+        @Override
+        public Optional<String> staleReason() {
+            return port.trouble();
+        }
+    }
+
     /** Records that a change has left the network in place only because it is in use. Returns true the first time. */
     boolean markRetained() {
         boolean isFirst = !wasRetained;
@@ -264,8 +277,7 @@ final class JoinedNetwork {
      * Thread-safe.
      */
     Optional<String> pendingReason(StateDiff.ResourceId item) {
-        ResourceReconciler reconciler = reconcilers.get(item);
-        return reconciler == null ? Optional.empty() : reconciler.pendingReason();
+        return Optional.ofNullable(reconcilers.get(item)).flatMap(ResourceReconciler::pendingReason);
     }
 
     /**

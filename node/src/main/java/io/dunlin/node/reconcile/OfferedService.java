@@ -15,9 +15,4 @@ public record OfferedService(ServiceSpec spec, List<PublishedPort> published, Li
         published = List.copyOf(published);
         aliases = List.copyOf(aliases);
     }
-
-    /** Creates a service without aliases. */
-    public OfferedService(ServiceSpec spec, List<PublishedPort> published) {
-        this(spec, published, List.of());
-    }
 }

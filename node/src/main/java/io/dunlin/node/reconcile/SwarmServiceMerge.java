@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,17 +70,16 @@ record SwarmServiceMerge(Map<String, List<OfferedService>> services) {
 
     private static List<DesiredNetwork.Service> merged(
             List<OfferedService> offered, List<DesiredNetwork.Service> before) {
-        Function<String, String> lowerCase = name -> name.toLowerCase(Locale.ROOT);
         Set<String> names = offered.stream()
-                .map(each -> lowerCase.apply(each.spec().name()))
+                .map(each -> each.spec().name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         return concat(
                 offered.stream()
                         .map(each -> new DesiredNetwork.Service(
                                 Origin.SWARM, each.spec(), each.aliases(), AccessPolicy.OPEN)),
                 before.stream()
-                        .filter(own ->
-                                !own.origin().equals(Origin.SWARM) && !names.contains(lowerCase.apply(own.name())))
+                        .filter(own -> !own.origin().equals(Origin.SWARM)
+                                && !names.contains(own.name().toLowerCase(Locale.ROOT)))
                         .toList());
     }
 

@@ -4,7 +4,7 @@ import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.AccessRule.Kind;
 import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccessRuleSyntax {
     private static final int ANY = 0;
-    private static final int ICMP = 1;
-    private static final int TCP = 6;
-    private static final int UDP = 17;
-    private static final int SCTP = 132;
     private static final int MAX_PORT = 65_535;
 
     private static final String OUTSIDE = "outside";
@@ -142,11 +138,7 @@ public final class AccessRuleSyntax {
     }
 
     private static Source subnet(String range, String rest) {
-        if (range.contains("/")) {
-            return new Source(Kind.SUBNET, "", Cidr.parse(range), rest);
-        }
-        IpAddress address = IpAddress.parse(range);
-        return new Source(Kind.SUBNET, "", new Cidr(address, address.bits()), rest);
+        return new Source(Kind.SUBNET, "", PortOptionsParser.range(range), rest);
     }
 
     private static int endOfName(String text, int from) {
@@ -170,7 +162,7 @@ public final class AccessRuleSyntax {
             throw new IllegalArgumentException(
                     "the port range " + first + "-" + last + " is empty: expected the lower port first");
         }
-        if (protocol == ICMP && first != 0) {
+        if (protocol == IpProtocol.ICMP && first != 0) {
             throw new IllegalArgumentException("ICMP has no ports: remove the port, or choose tcp, udp or sctp");
         }
         return factory.create(source.kind(), source.name(), source.subnet(), protocol, first, last);
@@ -186,10 +178,10 @@ public final class AccessRuleSyntax {
 
     private static int protocol(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
-            case "tcp" -> TCP;
-            case "udp" -> UDP;
-            case "sctp" -> SCTP;
-            case "icmp" -> ICMP;
+            case "tcp" -> IpProtocol.TCP;
+            case "udp" -> IpProtocol.UDP;
+            case "sctp" -> IpProtocol.SCTP;
+            case "icmp" -> IpProtocol.ICMP;
             default ->
                 throw new IllegalArgumentException(
                         "unknown protocol \"" + name + "\": expected tcp, udp, sctp or icmp");
@@ -210,10 +202,10 @@ public final class AccessRuleSyntax {
         return source
                 + ports
                 + switch (protocol) {
-                    case TCP -> "/tcp";
-                    case UDP -> "/udp";
-                    case SCTP -> "/sctp";
-                    case ICMP -> "/icmp";
+                    case IpProtocol.TCP -> "/tcp";
+                    case IpProtocol.UDP -> "/udp";
+                    case IpProtocol.SCTP -> "/sctp";
+                    case IpProtocol.ICMP -> "/icmp";
                     default -> "";
                 };
     }

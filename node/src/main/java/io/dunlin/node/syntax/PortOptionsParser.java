@@ -56,7 +56,8 @@ public final class PortOptionsParser {
         };
     }
 
-    private static Cidr range(String value) {
+    /** Parses a subnet, or a single address. */
+    static Cidr range(String value) {
         if (value.contains("/")) {
             return Cidr.parse(value);
         }

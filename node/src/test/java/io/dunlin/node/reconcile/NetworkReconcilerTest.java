@@ -39,7 +39,7 @@ class NetworkReconcilerTest {
 
     private static void offer(NetworkReconciler reconciler, String... names) {
         List<OfferedService> services = Stream.of(names)
-                .map(name -> new OfferedService(ServiceSpec.named(name), List.of()))
+                .map(name -> new OfferedService(ServiceSpec.named(name), List.of(), List.of()))
                 .toList();
         var _ = reconciler.change(state -> state.withSwarmServices(Map.of("backend", services)));
     }

@@ -12,7 +12,6 @@ import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,7 +49,7 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     /** Attaches an in-memory endpoint with sockets for one request. The caller must {@link #detach} it. */
     public void attachTemporary(String network, String name) throws IOException {
         EndpointSpec spec = EndpointSpec.named(name).sockets();
-        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec, null, Map.of()));
+        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec));
     }
 
     /** Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently. */

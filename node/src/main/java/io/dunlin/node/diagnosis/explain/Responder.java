@@ -40,7 +40,6 @@ import java.util.stream.Stream;
  */
 public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sourceTimeout)
         implements PeerQueries.Handler {
-    private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(2);
     /** It leaves the asking node enough time to find the cause of a failure. */
     private static final Duration PORT_ATTEMPT_TIMEOUT = Duration.ofMillis(1500);
     /** The start of Linux's ephemeral port range. A UDP socket from there on usually belongs to a client. */
@@ -53,10 +52,6 @@ public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sour
         boolean accepts(IpAddress to) {
             return address.equals(to) || address.equals(ANY) || (address.equals(ANY_IPV4) && to.isIpv4());
         }
-    }
-
-    public Responder(NodeView node, BooleanSupplier mayConnect) {
-        this(node, mayConnect, SOURCE_TIMEOUT);
     }
 
     @Override

@@ -3,7 +3,12 @@ package io.dunlin.node.network.endpoints;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
 
 /**
  * All that the caller of {@code attach} has asked for, including two settings that only the root package can read.
@@ -19,5 +24,21 @@ public record EndpointRequest(EndpointSpec spec, EndpointOptions options, boolea
     public EndpointRequest withAddresses(List<IpAddress> allocated) {
         return with(new EndpointSpec(
                 spec.name(), allocated, spec.device(), spec.place(), spec.routes(), spec.service(), spec.weight()));
+    }
+
+    /**
+     * Derives the MAC address by which other nodes tell the endpoint from earlier holders of its addresses. The same
+     * identity gives the same address, so that an endpoint stays reachable while its node restarts. The hash guards
+     * against accidents only: a node that can choose an identity has no need for a collision.
+     */
+    public long identityMac() {
+        List<String> identity = List.of(
+                spec.name(),
+                options.reservation().orElse(""),
+                Objects.requireNonNullElse(spec.service(), ""),
+                new TreeMap<>(options.labels()).toString());
+        var hash = new CRC32();
+        hash.update(String.join("\n", identity).getBytes(StandardCharsets.UTF_8));
+        return MacAddress.ofIdentity((int) hash.getValue());
     }
 }

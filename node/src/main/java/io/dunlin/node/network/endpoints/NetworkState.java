@@ -80,7 +80,7 @@ public final class NetworkState {
         this.mtu = NetworkMtu.of(spec, env.underlayMtu(), env.dataPath().isIpv4());
         this.options = addresses.options(spec.name());
         this.vni = Objects.requireNonNull(spec.vni());
-        this.plan = new SubnetPlan(spec, addresses.gateways(spec.name()), mtu);
+        this.plan = new SubnetPlan(spec, vni, addresses.gateways(spec.name()), mtu);
         this.zone = new ZoneSpec(
                 spec.name(),
                 spec.subnets(),

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Restores an endpoint's routes after the kernel has deleted them, which happens when the workload brings its interface
  * down. Runs on a virtual thread until closed.
  */
-public final class RouteMonitor implements AutoCloseable {
+final class RouteMonitor {
     /**
      * The interval between route checks. Each check starts a thread in the workload's network namespace and makes a few
      * system calls.
@@ -23,7 +23,7 @@ public final class RouteMonitor implements AutoCloseable {
 
     /** Re-adds any of the endpoint's routes that are missing. */
     @FunctionalInterface
-    public interface RouteRestorer {
+    interface RouteRestorer {
         void restore() throws IOException;
     }
 
@@ -36,7 +36,7 @@ public final class RouteMonitor implements AutoCloseable {
      *
      * @param endpoint the name of the endpoint
      */
-    public static RouteMonitor start(String endpoint, RouteRestorer restorer) {
+    static RouteMonitor start(String endpoint, RouteRestorer restorer) {
         var monitor = new RouteMonitor(restorer);
         BlockingThreads.builder().name("dunlin-route-monitor-" + endpoint).start(RestartingLoop.of(monitor::run));
         return monitor;
@@ -60,8 +60,7 @@ public final class RouteMonitor implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
+    void close() {
         closed.countDown();
     }
 }

@@ -9,32 +9,20 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address layout of a network's subnets. Each subnet has a gateway address, by default its first host address,
  * which the node handles itself. The network address and the IPv4 broadcast address are reserved. All other addresses are
  * available for endpoints and services. Immutable.
+ *
+ * @param network the complete specification, with VNI and subnets
+ * @param customGateways the gateway addresses that replace the first address of their subnet
+ * @param mtu the size of the largest inner IP packet, in bytes
  */
-public final class SubnetPlan {
-    private final NetworkSpec network;
-    private final Vni vni;
-    private final List<IpAddress> customGateways;
-    private final int mtu;
-
-    /**
-     * Creates the subnet layout of a network.
-     *
-     * @param network the complete specification, with VNI and subnets
-     * @param customGateways the gateway addresses that replace the first address of their subnet
-     * @param mtu the size of the largest inner IP packet, in bytes
-     */
-    SubnetPlan(NetworkSpec network, List<IpAddress> customGateways, int mtu) {
-        this.customGateways = List.copyOf(customGateways);
-        this.network = network;
-        this.vni = Objects.requireNonNull(network.vni());
-        this.mtu = mtu;
+public record SubnetPlan(NetworkSpec network, Vni vni, List<IpAddress> customGateways, int mtu) {
+    public SubnetPlan {
+        customGateways = List.copyOf(customGateways);
     }
 
     public List<IpAddress> gateways() {

@@ -17,7 +17,6 @@ import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.node.state.services.NameInNetwork;
-import io.dunlin.node.state.services.ServiceDefinitions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
@@ -139,7 +138,7 @@ public final class LocalServices {
             try (var _ = lock.change()) {
                 // A request that is bound to fail must not change the rules, even briefly.
                 requireFree(spec, nameOf(spec));
-                ServiceRecord existing = definitions().oldest(nameOf(spec));
+                ServiceRecord existing = known.definitions().oldest(nameOf(spec));
                 if (existing != null) {
                     requireMatching(spec, existing);
                 }
@@ -167,7 +166,7 @@ public final class LocalServices {
         synchronized (lock) {
             try (var _ = lock.change()) {
                 requireFree(requested, name);
-                ServiceRecord existing = definitions().oldest(name);
+                ServiceRecord existing = known.definitions().oldest(name);
                 return existing == null ? null : join(requested, name, existing);
             }
         }
@@ -258,13 +257,13 @@ public final class LocalServices {
      */
     public void adoptOlderDefinitions() {
         synchronized (lock) {
-            definitions().contestedNames().forEach(name -> {
+            known.definitions().contestedNames().forEach(name -> {
                 Announced service = services.get(name);
                 if (service == null) {
                     return;
                 }
                 ServiceRecord own = service.record();
-                ServiceRecord oldest = definitions().oldest(name);
+                ServiceRecord oldest = known.definitions().oldest(name);
                 if (oldest == null || !oldest.isOlderThan(own)) {
                     return;
                 }
@@ -309,7 +308,7 @@ public final class LocalServices {
         }
         for (IpAddress vip : requested.vips()) {
             network.plan().require("service \"" + requested.name() + "\"", vip);
-            NameInNetwork other = definitions().ownerOf(network.vni(), vip);
+            NameInNetwork other = known.definitions().ownerOf(network.vni(), vip);
             if (other != null && !other.equals(name)) {
                 throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
                         + " is the VIP of service \"" + other.lowerCase() + "\": choose another address");
@@ -319,11 +318,6 @@ public final class LocalServices {
                         + " is in use by an endpoint: choose another address");
             }
         }
-    }
-
-    @GuardedBy("lock")
-    private ServiceDefinitions definitions() {
-        return known.definitions();
     }
 
     private NameInNetwork nameOf(ServiceSpec spec) {

@@ -106,7 +106,7 @@ class ResponderTest {
     void beyondItsRateLimitTheNodeAnswersWithoutConnecting() throws IOException {
         nodes.onB.attach(EndpointSpec.named("app.1").service("app").sockets());
         nodes.service(ServiceSpec.named("app"));
-        var limited = new Responder(ExplainNodes.view(nodes.b), () -> false);
+        var limited = new Responder(ExplainNodes.view(nodes.b), () -> false, Duration.ZERO);
         PublishedPort port = PublishedPort.parse(nodes.address(2) + ":18213:80").getFirst();
         Bytes query = new Query.OfPublishedPort(new Port(IpProtocol.TCP, 18_213)).encode();
         try (var _ = nodes.onB.ports().open("app", port)) {

@@ -26,7 +26,7 @@ class AcceptedServicesTest {
     });
 
     private static OfferedService service(String name, int port) {
-        return new OfferedService(ServiceSpec.named(name), List.of(PublishedPort.tcp(port, 80)));
+        return new OfferedService(ServiceSpec.named(name), List.of(PublishedPort.tcp(port, 80)), List.of());
     }
 
     private static Map<String, List<OfferedService>> all(OfferedService... services) {
