@@ -14,28 +14,24 @@ public final class RareEvents {
 
     private RareEvents() {}
 
-    /** Records a {@link RareEvent.Peer} event if the Flight Recorder is initialized. */
     public static void peer(String node, String peer, String change) {
         if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Peer(node, peer, change).commit();
         }
     }
 
-    /** Records a key rotation event ({@link RareEvent.KeyTurn}) if the Flight Recorder is initialized. */
     public static void keyRotation(String node, long epoch) {
         if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.KeyTurn(node, epoch).commit();
         }
     }
 
-    /** Records a {@link RareEvent.Endpoint} event if the Flight Recorder is initialized. */
     public static void endpoint(String node, String network, String endpoint, String change) {
         if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Endpoint(node, network, endpoint, change).commit();
         }
     }
 
-    /** Records a {@link RareEvent.Drain} event if the Flight Recorder is initialized. */
     public static void drain(String node, String network, String service, String backend, String change) {
         if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Drain(node, network, service, backend, change).commit();

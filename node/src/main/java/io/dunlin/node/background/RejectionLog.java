@@ -55,7 +55,6 @@ public final class RejectionLog {
         return record;
     }
 
-    /** Returns a snapshot of the counts by reason. */
     public Map<ClusterStats.Refusal, Long> counts() {
         return Map.copyOf(counts);
     }

@@ -135,7 +135,6 @@ public final class LocalServer implements AutoCloseable {
         return server;
     }
 
-    /** Returns the address that the server is bound to. */
     public SocketAddress address() throws IOException {
         return listener.getLocalAddress();
     }

@@ -40,7 +40,6 @@ public final class SocketFile implements AutoCloseable {
         this.key = key;
     }
 
-    /** Binds a socket to a path. */
     public interface Binding {
         void bind(Path path) throws IOException;
     }

@@ -35,12 +35,10 @@ public record DesiredNetwork(
         ports = List.copyOf(ports);
     }
 
-    /** Returns a network without endpoints, services or ports. */
     public static DesiredNetwork empty(Origin origin, NetworkSpec spec) {
         return empty(origin, spec, NetworkOptions.DEFAULT);
     }
 
-    /** Returns a network with the given options, and without endpoints, services or ports. */
     public static DesiredNetwork empty(Origin origin, NetworkSpec spec, NetworkOptions options) {
         return new DesiredNetwork(origin, spec, options, false, List.of(), List.of(), List.of(), List.of());
     }
@@ -49,9 +47,7 @@ public record DesiredNetwork(
         return spec.name();
     }
 
-    /**
-     * Returns the prefix for error messages about this network. The prefix identifies where the network was defined.
-     */
+    /** Returns the prefix for error messages, which says where the network was defined. */
     public String errorPrefix() {
         return origin.prefix();
     }
@@ -109,10 +105,7 @@ public record DesiredNetwork(
 
         Record spec();
 
-        /**
-         * Returns the prefix for error messages about this resource. The prefix identifies where the resource was
-         * defined.
-         */
+        /** Returns the prefix for error messages, which says where the resource was defined. */
         default String errorPrefix() {
             return origin().prefix();
         }

@@ -296,7 +296,6 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                         .toList())));
     }
 
-    /** Returns the desired published ports of a service. */
     public List<PublishedPort> published(String network, String service) {
         return network(network).stream()
                 .flatMap(existing -> existing.ports().stream())
@@ -311,7 +310,6 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 .toList());
     }
 
-    /** Returns whether the desired state contains the service. */
     public boolean offers(String network, String service) {
         return network(network).stream()
                 .flatMap(existing -> existing.services().stream())

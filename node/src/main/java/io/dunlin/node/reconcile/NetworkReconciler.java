@@ -103,7 +103,6 @@ public final class NetworkReconciler {
         commitPolicies(wanted);
     }
 
-    /** Returns the current desired state. */
     public DesiredState wanted() {
         return wanted;
     }

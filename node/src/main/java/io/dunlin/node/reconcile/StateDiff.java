@@ -23,7 +23,6 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
         changed = List.copyOf(changed);
     }
 
-    /** The types of resource in a desired state. */
     public enum Kind {
         NETWORK,
         REMOTE,
@@ -91,12 +90,10 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
         return items;
     }
 
-    /** Returns the resources to tear down, which are those that were removed or changed. */
     Set<ResourceId> toRemove() {
         return union(removed, changed);
     }
 
-    /** Returns the resources to create, which are those that were added or changed. */
     Set<ResourceId> toCreate() {
         return union(added, changed);
     }

@@ -65,7 +65,6 @@ public record LocalCauses(NodeView node, NetworkSpec network) implements Failure
                 : node.paths().outage(peer);
     }
 
-    /** Returns why a name has no address. */
     @Override
     public Optional<String> ofMissingName(String host) {
         return ServiceState.behind(node, network, host)

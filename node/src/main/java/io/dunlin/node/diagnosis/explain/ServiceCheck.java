@@ -24,7 +24,6 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
     /** The number of backends that are checked. A node answers this many queries of one sender at a time. */
     private static final int MAX_FLOWS = 8;
 
-    /** Follows the traffic to a virtual IP. */
     void toVirtualIp(ServiceState service, IpAddress vip, Port port) throws InterruptedException {
         Port target = service.targetOf(port).orElse(null);
         if (target == null) {

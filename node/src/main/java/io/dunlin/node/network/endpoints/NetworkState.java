@@ -138,7 +138,6 @@ public final class NetworkState {
         }
     }
 
-    /** Returns the local endpoint with the given name, or null. */
     public @Nullable Attachment endpoint(String name) {
         synchronized (lock) {
             return endpoints.get(name);

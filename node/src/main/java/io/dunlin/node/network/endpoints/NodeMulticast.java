@@ -183,7 +183,6 @@ public final class NodeMulticast {
                 .toList();
     }
 
-    /** Stops the snooper's thread. */
     public void stop() {
         GroupSnooper started = snooper;
         if (started != null) {

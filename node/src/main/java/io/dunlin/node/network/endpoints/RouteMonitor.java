@@ -31,11 +31,6 @@ final class RouteMonitor {
         this.restorer = restorer;
     }
 
-    /**
-     * Starts monitoring an endpoint's routes.
-     *
-     * @param endpoint the name of the endpoint
-     */
     static RouteMonitor start(String endpoint, RouteRestorer restorer) {
         var monitor = new RouteMonitor(restorer);
         BlockingThreads.builder().name("dunlin-route-monitor-" + endpoint).start(RestartingLoop.of(monitor::run));

@@ -49,7 +49,6 @@ public final class StaticRemotes {
         this.groups = groups;
     }
 
-    /** One static endpoint. */
     public final class Remote {
         private final RemoteSpec spec;
         private final FacadeSlot facade = new FacadeSlot();

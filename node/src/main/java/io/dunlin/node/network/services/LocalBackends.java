@@ -230,7 +230,6 @@ public final class LocalBackends {
         return role;
     }
 
-    /** Handles a change in the result of an endpoint's health check. */
     public void onHealthChanged(Attachment endpoint) {
         synchronized (lock) {
             try (var _ = lock.change()) {
