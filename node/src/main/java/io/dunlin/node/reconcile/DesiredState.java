@@ -80,22 +80,19 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     private static DesiredNetwork withOtherSources(DesiredNetwork inFile, DesiredNetwork before) {
-        Set<String> attached = Stream.concat(inFile.endpoints().stream(), inFile.remotes().stream())
-                .map(DesiredState::lowerCaseName)
-                .collect(Collectors.toSet());
-        Set<String> offered =
-                inFile.services().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
-        Set<String> published =
-                inFile.ports().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
-        return inFile.endpoints(concat(
-                        inFile.endpoints(),
-                        notFromFile(before.endpoints()).filter(each -> !attached.contains(lowerCaseName(each)))))
-                .services(concat(
-                        inFile.services(),
-                        notFromFile(before.services()).filter(each -> !offered.contains(lowerCaseName(each)))))
-                .ports(concat(
-                        inFile.ports(),
-                        notFromFile(before.ports()).filter(each -> !published.contains(lowerCaseName(each)))));
+        List<? extends DesiredNetwork.Part> attached = Stream.concat(
+                        inFile.endpoints().stream(), inFile.remotes().stream())
+                .toList();
+        return inFile.endpoints(concat(inFile.endpoints(), surviving(before.endpoints(), attached)))
+                .services(concat(inFile.services(), surviving(before.services(), inFile.services())))
+                .ports(concat(inFile.ports(), surviving(before.ports(), inFile.ports())));
+    }
+
+    /** Returns the parts that came from other sources, and whose names the new file does not define. */
+    private static <T extends DesiredNetwork.Part> Stream<T> surviving(
+            List<T> before, List<? extends DesiredNetwork.Part> inFile) {
+        Set<String> defined = inFile.stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
+        return notFromFile(before).filter(each -> !defined.contains(lowerCaseName(each)));
     }
 
     /**
@@ -299,7 +296,6 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                         .toList())));
     }
 
-    /** Returns the desired published ports of a service. */
     public List<PublishedPort> published(String network, String service) {
         return network(network).stream()
                 .flatMap(existing -> existing.ports().stream())
@@ -314,7 +310,6 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 .toList());
     }
 
-    /** Returns whether the desired state contains the service. */
     public boolean offers(String network, String service) {
         return network(network).stream()
                 .flatMap(existing -> existing.services().stream())
