@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
@@ -11,7 +11,10 @@ import picocli.CommandLine.ParameterException;
 abstract class CommandGroup extends ConsoleCommand implements Runnable {
     @Override
     public final void run() {
-        var names = new ArrayList<String>(spec().subcommands().keySet());
+        List<String> names = spec().subcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .distinct()
+                .toList();
         List<String> first = names.subList(0, names.size() - 1);
         throw new ParameterException(
                 commandLine(),

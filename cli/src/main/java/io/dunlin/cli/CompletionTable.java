@@ -46,7 +46,9 @@ final class CompletionTable {
             if (subcommand.usageMessage().hidden()) {
                 return;
             }
-            lines.add(line(word, NOTHING, subcommand.usageMessage().description()));
+            if (word.equals(subcommand.name())) { // An alias is understood, but not offered.
+                lines.add(line(word, NOTHING, subcommand.usageMessage().description()));
+            }
             // The "help" command has no entry in the completion table, so the completion scripts skip that word and
             // complete the command after it.
             if (!(subcommand.userObject() instanceof HelpCommand)) {

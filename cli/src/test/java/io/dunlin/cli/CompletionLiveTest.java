@@ -123,6 +123,7 @@ class CompletionLiveTest {
             overlay-node run --log-format=|text json
             overlay-node completion |bash zsh fish
             overlay-node network rm --node node --f|--force
+            overlay-node network remove --f|--force
             overlay-node run --name network |
             overlay-node network inspect |
             """)
