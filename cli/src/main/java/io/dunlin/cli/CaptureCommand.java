@@ -37,11 +37,8 @@ final class CaptureCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private ControlOptions nodeOptions = new ControlOptions();
 
-    @Option(
-            names = "--network",
-            paramLabel = "NAME",
-            description = "Select the network. Optional if the node has only one.")
-    private @Nullable String network;
+    @Mixin
+    private NetworkOption network = new NetworkOption();
 
     @Option(
             names = "--endpoint",
@@ -79,7 +76,7 @@ final class CaptureCommand extends ConsoleCommand implements Callable<Integer> {
                     "invalid --snapshot-length " + snapLength + ": expected 1 to " + CaptureOptions.MAX_SNAP_LENGTH);
         }
         CaptureOutput.requireNoTerminal(file);
-        var request = new CapturePackets(network, endpoints, snapLength, count);
+        var request = new CapturePackets(network.value(), endpoints, snapLength, count);
         // The file is opened second, so that a rejected request leaves an earlier capture intact.
         try (var client = CaptureClient.start(nodeOptions.socket(), request);
                 var output = CaptureOutput.open(file)) {

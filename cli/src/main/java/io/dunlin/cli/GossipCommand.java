@@ -112,7 +112,7 @@ final class GossipCommand extends ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ProgramLog.configure(LogLevel.INFO, LogFormat.TEXT);
-        GossipAgent agent = GossipAgent.start(config(), out());
+        GossipAgent agent = GossipAgent.start(BadInput.validated(this::config), out());
         // The shutdown hook runs when a signal arrives. The JVM then exits with status 128 plus the signal number.
         Runtime.getRuntime().addShutdownHook(new Thread(agent::close));
         Thread.ofPlatform()
@@ -124,23 +124,19 @@ final class GossipCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private GossipConfig config() {
-        try {
-            GossipConfig config = GossipConfig.named(name)
-                    .listen(TypedAddress.parse(bind, GossipConfig.DEFAULT_PORT).toString())
-                    .seeds(join.stream()
-                            .map(seed -> TypedAddress.parse(seed, GossipConfig.DEFAULT_PORT))
-                            .toList())
-                    .meta(Bytes.utf8(meta))
-                    .compression(!noCompression)
-                    .protocol(protocol);
-            return gossipOptions.applyTo(
-                    advertise == null
-                            ? config
-                            : config.advertise(TypedAddress.parse(advertise, 0).toString()),
-                    this::printNotice);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(String.valueOf(e.getMessage()), e);
-        }
+        GossipConfig config = GossipConfig.named(name)
+                .listen(TypedAddress.parse(bind, GossipConfig.DEFAULT_PORT).toString())
+                .seeds(join.stream()
+                        .map(seed -> TypedAddress.parse(seed, GossipConfig.DEFAULT_PORT))
+                        .toList())
+                .meta(Bytes.utf8(meta))
+                .compression(!noCompression)
+                .protocol(protocol);
+        return gossipOptions.applyTo(
+                advertise == null
+                        ? config
+                        : config.advertise(TypedAddress.parse(advertise, 0).toString()),
+                this::printNotice);
     }
 
     private static Charset charsetOfInput() {

@@ -19,23 +19,14 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * io.dunlin.cli.ManPages DIRECTORY}. This tool is for packagers, so it is not a subcommand.
  *
  * <p>picocli's own generator is not used because its AsciiDoc output requires Asciidoctor.
+ *
+ * @param version the program's name and version, for the page footer
  */
-final class ManPages {
+record ManPages(String version) {
     private static final String SECTION = "1";
 
     /** The line width in columns, large enough that no example is wrapped. */
     private static final int WIDTH = 200;
-
-    private final String version;
-
-    /**
-     * Creates a generator.
-     *
-     * @param version the program's name and version, for the page footer
-     */
-    ManPages(String version) {
-        this.version = version;
-    }
 
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);

@@ -163,17 +163,13 @@ final class NetworkCommand extends CommandGroup {
             if (!driver.equals(OVERLAY)) {
                 throw new BadInput("invalid --driver " + driver + ": expected " + OVERLAY);
             }
-            try {
-                networkSpec = new NetworkSpec(
-                        network,
-                        vni == null ? null : new Vni(vni),
-                        subnets.stream().map(Cidr::parse).toList(),
-                        isEncrypted(),
-                        isInternal,
-                        mtu);
-            } catch (IllegalArgumentException e) {
-                throw new BadInput(String.valueOf(e.getMessage()), e);
-            }
+            networkSpec = BadInput.validated(() -> new NetworkSpec(
+                    network,
+                    vni == null ? null : new Vni(vni),
+                    subnets.stream().map(Cidr::parse).toList(),
+                    isEncrypted(),
+                    isInternal,
+                    mtu));
         }
 
         private boolean isEncrypted() {

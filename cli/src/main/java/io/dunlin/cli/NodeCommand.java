@@ -91,6 +91,14 @@ final class NodeCommand extends CommandGroup {
         }
     }
 
+    /** The base class of commands that can change the role of nodes. */
+    abstract static class RoleCommand extends PerNodeCommand {
+        @Option(
+                names = {"-f", "--force"},
+                description = "Change the role even if the swarm would lose its quorum.")
+        boolean isForced;
+    }
+
     @Command(
             name = "inspect",
             description = "Show details of one or more nodes.",
@@ -117,12 +125,7 @@ final class NodeCommand extends CommandGroup {
                 "Use an odd number of managers: with two, the swarm loses its quorum if either one fails."
             },
             footer = {"  overlay-node node promote host2 host3"})
-    static final class Promote extends PerNodeCommand {
-        @Option(
-                names = {"-f", "--force"},
-                description = "Change the role even if the swarm would lose its quorum.")
-        private boolean isForced;
-
+    static final class Promote extends RoleCommand {
         @Override
         Request<NodesReply> request(String node) {
             return UpdateNode.ofRole(node, "manager", isForced);
@@ -141,12 +144,7 @@ final class NodeCommand extends CommandGroup {
                 "A former manager may still have the root CA key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {"  overlay-node node demote host2"})
-    static final class Demote extends PerNodeCommand {
-        @Option(
-                names = {"-f", "--force"},
-                description = "Change the role even if the swarm would lose its quorum.")
-        private boolean isForced;
-
+    static final class Demote extends RoleCommand {
         @Override
         Request<NodesReply> request(String node) {
             return UpdateNode.ofRole(node, "worker", isForced);
@@ -170,12 +168,7 @@ final class NodeCommand extends CommandGroup {
                 "  overlay-node node update --availability drain host2",
                 "  overlay-node node update --label-add rack=7 --label-rm old host2"
             })
-    static final class Update extends PerNodeCommand {
-        @Option(
-                names = {"-f", "--force"},
-                description = "Change the role even if the swarm would lose its quorum.")
-        private boolean isForced;
-
+    static final class Update extends RoleCommand {
         @Option(
                 names = "--availability",
                 paramLabel = "active|pause|drain",

@@ -8,8 +8,6 @@ import picocli.CommandLine.Option;
 
 /** The options that define address pools. They have the same names as Docker's. */
 final class PoolOptions {
-    private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
-
     @Option(
             names = "--default-addr-pool",
             paramLabel = "CIDR",
@@ -35,6 +33,6 @@ final class PoolOptions {
      * @throws io.dunlin.overlay.input.BadInput if a pool is not in CIDR notation
      */
     IpamConfig config() {
-        return PoolRanges.of(pools == null ? DEFAULT_POOLS : pools, maskLength);
+        return PoolRanges.of(pools == null ? List.of() : pools, maskLength);
     }
 }

@@ -208,7 +208,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             paths.checkTlsPort();
         }
         NodeHost host = host(plan, progress);
-        MonitoringPorts ports = monitoringPorts(plan);
+        var ports = new MonitoringPorts(metrics(plan), ui(plan));
         FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
         var shutdown = new NodeShutdown(host, notifier, progress, this::printNotice);
         shutdown.install(liveRestore || plan.filter(NodePlan::hasLiveRestore).isPresent());
@@ -274,8 +274,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     private String check() {
         Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> PLACEHOLDER_ADDRESS));
         checkOptions(plan);
-        Path control = ControlPath.checked(
-                plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(name(), System.getenv())));
+        Path control = control(plan);
         plan.ifPresent(each -> {
             StatePaths.check(each, control);
             UnsatisfiableSettings.ofFile(each).stream().findFirst().ifPresent(line -> {
@@ -313,10 +312,6 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
                         .orElse(EngineApiSetting.IF_AVAILABLE));
     }
 
-    private MonitoringPorts monitoringPorts(Optional<NodePlan> plan) {
-        return new MonitoringPorts(metrics(plan), ui(plan));
-    }
-
     private Optional<HostPort> metrics(Optional<NodePlan> plan) {
         return address("--metrics", metrics).or(() -> plan.flatMap(NodePlan::metrics));
     }
@@ -329,16 +324,12 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         return BadInput.validated(flag + " ", () -> Optional.ofNullable(text).map(ListenAddress::parse));
     }
 
-    private boolean hasOnlyComments() {
-        return NodeFile.hasOnlyComments(Objects.requireNonNull(config));
-    }
-
     /**
      * Returns a supplier that rereads the configuration file on each call. Returns an empty {@code Optional} if no file
      * was given or the file contains only comments.
      */
     private Optional<Supplier<NodePlan>> file(Consumer<String> progress) {
-        if (config != null && !hasOnlyComments()) {
+        if (config != null && !NodeFile.hasOnlyComments(config)) {
             return Optional.of(() -> plan(device -> HostAddress.ofInterface(device, Thread::sleep, progress)));
         }
         if (pools.isPresent()) {
@@ -349,24 +340,17 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private NodeHost host(Optional<NodePlan> plan, Consumer<String> progress) {
-        String node = plan.map(each -> each.node().name()).orElseGet(this::name);
+        String node = name(plan);
         Path directory = state != null ? state : StateDirectory.ofThisUser(node);
         return new NodeHost(
-                node,
-                file(progress),
-                this::withOverrides,
-                directory,
-                ControlPath.checked(
-                        plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(node, System.getenv()))),
-                unsafeShowKeys,
-                progress);
+                node, file(progress), this::withOverrides, directory, control(plan), unsafeShowKeys, progress);
     }
 
-    /**
-     * Returns the node name to use when there is no configuration file: the value of {@code --name}, or else the host
-     * name.
-     */
-    private String name() {
+    /** Returns the node name from the configuration file, or else the value of {@code --name}, or else the host name. */
+    private String name(Optional<NodePlan> plan) {
+        if (plan.isPresent()) {
+            return plan.get().node().name();
+        }
         if (name != null) {
             try {
                 LegalName.check("node", name);
@@ -378,8 +362,9 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         return HostName.toNodeName(HostName.ofThisHost());
     }
 
-    private static Path control(NodePlan plan) {
-        return plan.control().orElseGet(() -> ControlPath.of(plan.node().name(), System.getenv()));
+    private Path control(Optional<NodePlan> plan) {
+        return ControlPath.checked(
+                plan.flatMap(NodePlan::control).orElseGet(() -> ControlPath.of(name(plan), System.getenv())));
     }
 
     /** Reads the configuration file and applies the overrides. The function resolves the names of interfaces. */

@@ -184,21 +184,13 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                 withoutLabels,
                 null,
                 new AccessChange(allowed, allowedAdded, allowedRemoved, allowMode, allowsAll).validated(),
-                strategy == null ? null : parseStrategy(strategy));
+                BadInput.validated(() -> strategy == null ? null : Strategy.parse(strategy)));
         boolean isChanged = !change.equals(ServiceChange.NONE) || tasks.sendsRegistryLogin();
         if (rollsBack == isChanged) {
             throw new BadInput(
                     rollsBack
                             ? "--rollback cannot be combined with other changes: roll back first, then update"
                             : "nothing to update: specify --publish-add, --publish-rm, --image or another option");
-        }
-    }
-
-    private static Strategy parseStrategy(String text) {
-        try {
-            return Strategy.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
         }
     }
 

@@ -10,7 +10,6 @@ import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
-import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
@@ -126,7 +125,7 @@ final class StatusCommand extends ClientCommand {
         }
         addPeers(lines, status.peers());
         status.networks().forEach(network -> addNetwork(lines, network));
-        addServices(lines, status.services());
+        status.services().forEach(service -> lines.add("service " + ServiceText.summary(service)));
         KeysReply keys = status.keys();
         if (keys != null) {
             lines.add("keys: " + NetworkText.keys(keys));
@@ -181,9 +180,5 @@ final class StatusCommand extends ClientCommand {
         if (more > 0) {
             lines.add("  and " + more + " more (use --json to list all)");
         }
-    }
-
-    private static void addServices(List<String> lines, List<ServicesReply.Service> services) {
-        services.forEach(service -> lines.add("service " + ServiceText.summary(service)));
     }
 }

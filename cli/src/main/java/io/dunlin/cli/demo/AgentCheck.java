@@ -19,34 +19,18 @@ import java.util.regex.Pattern;
 /**
  * Puts two JVMs on an encrypted network with the Java agent, and makes an HTTP request by name from one to the other.
  * Both use 127.0.0.1 as their underlay address, so the check needs no privileges and works on any operating system.
+ *
+ * @param agent the agent's jar
+ * @param directory an empty private directory, which is the working directory of both JVMs
+ * @param onHost returns the command line that runs a command on the host of the JVMs
  */
-final class AgentCheck {
+record AgentCheck(
+        Programs programs, Path agent, Path directory, UnaryOperator<List<String>> onHost, DemoReport report) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String URL = "http://web/";
 
     /** Matches the address that the agent prints at startup, which has another port if the default one is taken. */
     private static final Pattern JOIN = Pattern.compile("join=[\\d.]+(:\\d+)?");
-
-    private final Programs programs;
-    private final Path agent;
-    private final Path directory;
-    private final UnaryOperator<List<String>> onHost;
-    private final DemoReport report;
-
-    /**
-     * Creates the check.
-     *
-     * @param agent the agent's jar
-     * @param directory an empty private directory, which is the working directory of both JVMs
-     * @param onHost returns the command line that runs a command on the host of the JVMs
-     */
-    AgentCheck(Programs programs, Path agent, Path directory, UnaryOperator<List<String>> onHost, DemoReport report) {
-        this.programs = programs;
-        this.agent = agent;
-        this.directory = directory;
-        this.onHost = onHost;
-        this.report = report;
-    }
 
     void run() throws IOException {
         report.heading("Putting two unchanged Java programs on an encrypted network, with one flag each");

@@ -8,23 +8,10 @@ import java.io.StringWriter;
  * Runs {@code overlay-node} commands against the demo hosts, and echoes each command line as a user would type it. The
  * commands run in this JVM, because JVM startup would take longer than the commands themselves. {@link #run} is
  * thread-safe; printing is confined to one thread.
+ *
+ * @param nodes provides the control socket of each host's node
  */
-final class Console {
-    private final OverlayNodeProgram program;
-    private final HostNodes nodes;
-    private final DemoReport report;
-
-    /**
-     * Creates a console for the demo's hosts.
-     *
-     * @param nodes provides the control socket of each host's node
-     */
-    Console(OverlayNodeProgram program, HostNodes nodes, DemoReport report) {
-        this.program = program;
-        this.nodes = nodes;
-        this.report = report;
-    }
-
+record Console(OverlayNodeProgram program, HostNodes nodes, DemoReport report) {
     /** Prints a command and runs it. */
     void type(String host, String command) throws IOException {
         show(host, command);

@@ -8,25 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the demo's requirements and launches it, inside a user namespace if the user is not root. */
-public final class DemoLauncher {
-    private final Demo.Options options;
-    private final OverlayNodeProgram program;
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    /**
-     * Creates the launcher.
-     *
-     * @param program runs the commands that the demo prints
-     */
-    public DemoLauncher(Demo.Options options, OverlayNodeProgram program, PrintWriter out, PrintWriter err) {
-        this.options = options;
-        this.program = program;
-        this.out = out;
-        this.err = err;
-    }
-
+/**
+ * Checks the demo's requirements and launches it, inside a user namespace if the user is not root.
+ *
+ * @param program runs the commands that the demo prints
+ */
+public record DemoLauncher(Demo.Options options, OverlayNodeProgram program, PrintWriter out, PrintWriter err) {
     /**
      * Runs the full demo. Root runs it directly; for any other user it is re-executed in a user namespace. If this
      * machine does not meet its requirements, only the part with the Java agent runs.

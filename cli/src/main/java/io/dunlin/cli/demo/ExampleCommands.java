@@ -3,17 +3,7 @@ package io.dunlin.cli.demo;
 import java.io.PrintWriter;
 
 /** Prints example commands for exploring a demo that was started with {@code --keep}. */
-final class ExampleCommands {
-    private final Lab lab;
-    private final Topology topology;
-    private final HostNodes nodes;
-
-    ExampleCommands(Lab lab, Topology topology, HostNodes nodes) {
-        this.lab = lab;
-        this.topology = topology;
-        this.nodes = nodes;
-    }
-
+record ExampleCommands(Lab lab, Topology topology, HostNodes nodes) {
     void print(PrintWriter out) {
         String user = topology.workers().getLast().host();
         String work = lab.namespaces().named(topology.workers().getLast().namespace());

@@ -10,17 +10,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Runs a three-second iperf3 throughput test. The check is skipped if iperf3 is not installed. */
-final class IperfCheck {
+record IperfCheck(Programs programs, Namespaces namespaces) {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String CHECK = "throughput, one TCP stream";
-
-    private final Programs programs;
-    private final Namespaces namespaces;
-
-    IperfCheck(Programs programs, Namespaces namespaces) {
-        this.programs = programs;
-        this.namespaces = namespaces;
-    }
 
     void run(Topology.Workload from, Topology.Endpoint server, Path errors, DemoReport report) throws IOException {
         var to = server.workload();

@@ -18,24 +18,10 @@ import java.util.concurrent.Callable;
  * Checks Raft leader failover by killing the leader under load. Traffic must continue, another manager must be elected,
  * and the killed node must rejoin after a restart.
  */
-final class LeaderCheck {
+record LeaderCheck(Topology topology, HostNodes nodes, SwarmSetup swarm, Console console, DemoReport report) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final String LEADER = "leader";
-
-    private final Topology topology;
-    private final HostNodes nodes;
-    private final SwarmSetup swarm;
-    private final Console console;
-    private final DemoReport report;
-
-    LeaderCheck(Topology topology, HostNodes nodes, SwarmSetup swarm, Console console, DemoReport report) {
-        this.topology = topology;
-        this.nodes = nodes;
-        this.swarm = swarm;
-        this.console = console;
-        this.report = report;
-    }
 
     /**
      * Kills the leader's node, checks the failover, and restarts the node.

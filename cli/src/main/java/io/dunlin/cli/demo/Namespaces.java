@@ -8,23 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Manages network namespaces that share a name prefix, and runs iproute2 commands in them. */
-final class Namespaces {
+/**
+ * Manages network namespaces that share a name prefix, and runs iproute2 commands in them.
+ *
+ * @param prefix the name prefix; "dlnd-4711" gives names such as "dlnd-4711-host1"
+ */
+record Namespaces(Programs programs, String prefix) {
     private static final Path DIRECTORY = Path.of("/run/netns");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private final Programs programs;
-    private final String prefix;
-
-    /**
-     * Creates a view of the namespaces with the given prefix.
-     *
-     * @param prefix the name prefix; "dlnd-4711" gives names such as "dlnd-4711-host1"
-     */
-    Namespaces(Programs programs, String prefix) {
-        this.programs = programs;
-        this.prefix = prefix;
-    }
 
     /** Returns the full name of a namespace, as used by {@code ip netns}. */
     String named(String name) {

@@ -5,14 +5,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Draws the hosts, endpoints and links as ASCII art. */
-final class NetworkMap {
+record NetworkMap(Topology topology) {
     private static final int WIDTH = 15;
-
-    private final Topology topology;
-
-    NetworkMap(Topology topology) {
-        this.topology = topology;
-    }
 
     String text() {
         var lines = List.of(

@@ -11,21 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Polls a running node until it can reach all peers in the encrypted network. */
-final class PeerReadiness {
+/**
+ * Polls a running node until it can reach all peers in the encrypted network.
+ *
+ * @param control the path of the node's control socket
+ */
+record PeerReadiness(Path control) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-    private final Path control;
-
-    /**
-     * Creates a readiness check for one node.
-     *
-     * @param control the path of the node's control socket
-     */
-    PeerReadiness(Path control) {
-        this.control = control;
-    }
 
     /**
      * Waits until the node has discovered one endpoint per swarm node and has encryption keys for all its peers.

@@ -35,7 +35,7 @@ final class Programs implements AutoCloseable {
     }
 
     /** The exit code and output of a program. */
-    record Outcome(List<String> command, int exitCode, String output, String errors, Duration took) {
+    record Outcome(int exitCode, String output, String errors) {
         boolean succeeded() {
             return exitCode == 0;
         }
@@ -65,7 +65,6 @@ final class Programs implements AutoCloseable {
     /** Runs a program to completion, with its own environment or working directory. */
     Outcome run(Duration timeout, ProcessBuilder program) throws IOException {
         List<String> command = program.command();
-        long start = System.nanoTime();
         var process = start(program);
         try {
             process.getOutputStream().close();
@@ -77,8 +76,7 @@ final class Programs implements AutoCloseable {
             if (isClosed()) {
                 throw new StoppedException(); // the shutdown stopped the program, so ignore its exit code
             }
-            var took = Duration.ofNanos(System.nanoTime() - start);
-            return new Outcome(command, process.exitValue(), text(output), text(errors), took);
+            return new Outcome(process.exitValue(), text(output), text(errors));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(String.join(" ", command) + ": interrupted", e);

@@ -10,19 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Forms a swarm from running nodes, using the same commands as a user would. */
-final class SwarmSetup {
-    private final Lab lab;
-    private final Topology topology;
-    private final HostNodes nodes;
-    private final Console console;
-
-    SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) {
-        this.lab = lab;
-        this.topology = topology;
-        this.nodes = nodes;
-        this.console = console;
-    }
-
+record SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) {
     /** Initializes the swarm on the first host and joins the other hosts to it. */
     void formSwarm() throws IOException {
         String first = topology.onNodes().getFirst().host();

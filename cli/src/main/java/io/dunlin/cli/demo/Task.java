@@ -8,13 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /** A computation that runs on its own virtual thread. */
-final class Task<T> {
-    private final FutureTask<T> future;
-
-    private Task(FutureTask<T> future) {
-        this.future = future;
-    }
-
+record Task<T>(FutureTask<T> future) {
     static <T> Task<T> start(Callable<T> work) {
         var task = new Task<>(new FutureTask<>(work));
         Thread.ofVirtual().start(task.future);

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  *
  * <p>All workloads but the last are in the encrypted network {@link #BACKEND}, and the last three in the network {@link #OPEN}.
  */
-final class Topology {
+record Topology(Namespaces namespaces) {
     /** The name of the encrypted network, which spans all nodes. */
     static final String BACKEND = "backend";
 
@@ -42,8 +42,6 @@ final class Topology {
     private static final List<String> NAMES = List.of("web.1", "web.2", "web.3", "files.4", "user.5", "plain.6");
     private static final String KERNEL_DEVICE = "vx0";
 
-    private final Namespaces namespaces;
-
     /**
      * A workload and its host.
      *
@@ -64,10 +62,6 @@ final class Topology {
 
     /** A workload's addresses in one network. */
     record Endpoint(Workload workload, String address, String address6) {}
-
-    Topology(Namespaces namespaces) {
-        this.namespaces = namespaces;
-    }
 
     /** Returns all workloads. The last one is on the host that has a Linux VXLAN device instead of a Dunlin node. */
     List<Workload> workloads() {

@@ -16,16 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * command lines, so every line that it accepted is left unchanged: options may follow a service name that is given
  * without {@code --name}, and a {@code --} that precedes all of the image's own options is a separator.
  */
-public final class ImageArguments {
+public record ImageArguments(CommandSpec create, Consumer<String> warnings) {
     private static final String SEPARATOR = "--";
-
-    private final CommandSpec create;
-    private final Consumer<String> warnings;
-
-    private ImageArguments(CommandSpec create, Consumer<String> warnings) {
-        this.create = create;
-        this.warnings = warnings;
-    }
 
     /**
      * Returns the command line with {@code --} before the image's options. Other commands are returned unchanged.

@@ -117,7 +117,7 @@ public final class TaskFlags {
             if (isUpdate && !option.isRepeatable() && values.equals(List.of(""))) {
                 removed.put(option.name(), List.of());
             } else if (!values.isEmpty()) {
-                values.forEach(value -> check(option, value));
+                values.forEach(value -> BadInput.validated(() -> option.parse(value)));
                 set.put(option.name(), values);
             }
             // The request removes mounts by its own field, which covers plain bind mounts too.
@@ -126,13 +126,5 @@ public final class TaskFlags {
             }
         }
         return new TaskOptionChange(set, removed);
-    }
-
-    private static void check(TaskOption<?> option, String value) {
-        try {
-            var _ = option.parse(value);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
     }
 }

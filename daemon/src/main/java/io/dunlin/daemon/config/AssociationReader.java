@@ -77,7 +77,7 @@ final class AssociationReader {
     }
 
     private static boolean isExtended(MappingReader from) {
-        return from.optional("extended", "true", NodeFile::parseBoolean).orElse(true);
+        return from.flag("extended", true);
     }
 
     private static Spi spi(String text) {

@@ -37,8 +37,7 @@ final class GossipReader {
         var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
         var profile = from.optional("profile", "lan", GossipReader::profile).orElseGet(Profile::lan);
         String label = from.optional("label", "production", Function.identity()).orElse("");
-        boolean compression =
-                from.optional("compression", "true", NodeFile::parseBoolean).orElse(true);
+        boolean compression = from.flag("compression", true);
         return BadInput.validated(
                 from.location(),
                 () -> new GossipConfig(

@@ -34,16 +34,8 @@ public final class ListenerCheck {
     /**
      * Checks that no two listeners of a node use the same address and port.
      *
+     * @param tls the TLS port for links, which may be set without a configuration file
      * @param plan the node's configuration, or empty if it has no configuration file
-     * @throws BadInput if two listeners conflict; the message names both
-     */
-    public static void check(Optional<HostPort> metrics, Optional<HostPort> ui, Optional<NodePlan> plan) {
-        check(metrics, ui, plan.flatMap(each -> each.options().links().tlsListen()), plan);
-    }
-
-    /**
-     * Checks the listeners of a node whose TLS port for links may be set without a configuration file.
-     *
      * @throws BadInput if two listeners conflict; the message names both
      */
     public static void check(

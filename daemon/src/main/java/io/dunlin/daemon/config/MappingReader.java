@@ -78,6 +78,10 @@ final class MappingReader {
         return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), example, parse));
     }
 
+    boolean flag(String key, boolean defaultValue) {
+        return optional(key, "true", NodeFile::parseBoolean).orElse(defaultValue);
+    }
+
     /** Returns the integer value of {@code key}, or {@code defaultValue} if the key is absent. */
     int integer(String key, int example, int defaultValue) {
         var entry = mapping.entries().get(key);

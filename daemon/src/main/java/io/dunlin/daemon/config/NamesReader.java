@@ -34,8 +34,7 @@ public final class NamesReader {
         List<InetSocketAddress> servers = from.list("upstream", "192.0.2.53", NamesReader::server);
         var timeout = from.optional("timeout", "5s", Durations::parseUnbounded);
         var ttl = from.optional("ttl", "5s", Durations::parseUnbounded);
-        boolean writesFiles =
-                from.optional("namespaceFiles", "true", NodeFile::parseBoolean).orElse(true);
+        boolean writesFiles = from.flag("namespaceFiles", true);
         if (timeout.isPresent() && !hasServers) {
             throw new BadInput(
                     from.location() + "\"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");

@@ -179,8 +179,7 @@ public final class NodeFile {
         int mtu = path.integer("mtu", 1500, 0, named::underlayMtu);
         var socket = path.optional("socket", "auto", NodeFile::socketKind).orElse(NodeConfig.SocketKind.AUTO);
         int workers = path.integer("workers", 2, 0, named::workers);
-        boolean offloads =
-                path.optional("offloads", "true", NodeFile::parseBoolean).orElse(true);
+        boolean offloads = path.flag("offloads", true);
         var aead = path.optional("aead", "auto", NodeFile::engine).orElse(NodeConfig.Engine.AUTO);
         int maxFlows = path.integer("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
         var gossip = top.has("gossip") ? GossipReader.read(top, name, address, files) : null;
@@ -315,16 +314,12 @@ public final class NodeFile {
         @Nullable Vni vni = from.has("vni") ? new Vni(from.integer("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
         int mtu = from.integer("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
         List<Cidr> subnets = from.list("subnets", "10.0.0.0/24", Cidr::parse);
-        boolean isEncrypted =
-                from.optional("encrypted", "true", NodeFile::parseBoolean).orElse(false);
-        boolean isInternal =
-                from.optional("internal", "true", NodeFile::parseBoolean).orElse(false);
+        boolean isEncrypted = from.flag("encrypted", false);
+        boolean isInternal = from.flag("internal", false);
         var spec = BadInput.validated(
                 from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
-        boolean hasMulticast =
-                from.optional("multicast", "true", NodeFile::parseBoolean).orElse(false);
-        boolean hasGateway =
-                from.optional("gateway", "true", NodeFile::parseBoolean).orElse(false);
+        boolean hasMulticast = from.flag("multicast", false);
+        boolean hasGateway = from.flag("gateway", false);
         var endpoints = from
                 .mappings(
                         "endpoints",

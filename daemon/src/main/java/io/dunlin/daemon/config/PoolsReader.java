@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code pools} section of the configuration file. */
 final class PoolsReader {
-    private static final List<String> DEFAULT_RANGES = List.of("10.0.0.0/8");
-
     private PoolsReader() {}
 
     static PoolsConfig read(MappingReader top, PathResolver files) {
@@ -38,8 +36,7 @@ final class PoolsReader {
         var quarantine = from.optional("quarantine", "1m", Durations::parseUnbounded);
         // The values are read first, because their errors already have a location.
         try {
-            IpamConfig ipam = PoolRanges.of(ranges.isEmpty() ? DEFAULT_RANGES : ranges, mask)
-                    .exclude(excluded.toArray(Subnet[]::new));
+            IpamConfig ipam = PoolRanges.of(ranges, mask).exclude(excluded.toArray(Subnet[]::new));
             PoolsConfig pools =
                     PoolsConfig.DEFAULT.ranges(quarantine.map(ipam::quarantine).orElse(ipam));
             pools = file.map(pools::stateFile).orElse(pools);

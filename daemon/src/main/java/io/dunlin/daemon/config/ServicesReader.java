@@ -76,8 +76,7 @@ final class ServicesReader {
             spec = from.optional("strategy", "round-robin", Strategy::parse)
                     .map(spec::strategy)
                     .orElse(spec);
-            boolean prefersLocal =
-                    from.optional("preferLocal", "true", NodeFile::parseBoolean).orElse(false);
+            boolean prefersLocal = from.flag("preferLocal", false);
             return new DesiredNetwork.Service(
                             Origin.file(from.location()), health(from).of(prefersLocal ? spec.preferLocal() : spec))
                     .policy(policy(from));

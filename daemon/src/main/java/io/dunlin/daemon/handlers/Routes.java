@@ -174,14 +174,13 @@ public final class Routes {
 
     private static List<Route> networkResources(
             ControlPlane plane, LocalNetworks localNetworks, LocalServices localServices) {
-        var networks = new NetworkHandler(plane);
         var endpoints = new EndpointHandler(localNetworks);
         var forwarding = new ForwardHandler(localNetworks);
         var services = new ServiceHandler(plane, localServices);
         return rejectingConflicts(
-                Route.of(ListNetworks.class, networks::list),
-                Route.of(CreateNetwork.class, networks::create),
-                Route.of(RemoveNetwork.class, networks::remove),
+                Route.of(ListNetworks.class, request -> plane.networks(request.network())),
+                Route.of(CreateNetwork.class, request -> plane.createNetwork(request.network())),
+                Route.of(RemoveNetwork.class, request -> plane.removeNetwork(request.network(), request.force())),
                 Route.of(ListEndpoints.class, endpoints::list),
                 Route.of(AttachEndpoint.class, endpoints::attach),
                 Route.of(DetachEndpoint.class, endpoints::detach),

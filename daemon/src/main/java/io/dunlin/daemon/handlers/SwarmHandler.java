@@ -21,6 +21,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.swarm.SwarmRole;
 import io.dunlin.swarm.assembly.Credentials;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -35,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * backups. The Engine API changes the membership through this class too.
  */
 public record SwarmHandler(SwarmHost host) {
-    private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
-
     SwarmReply status() {
         return reply(null);
     }
@@ -52,7 +51,7 @@ public record SwarmHandler(SwarmHost host) {
         } else {
             IpamConfig pools = request.pools().isEmpty() && request.maskLength() == null
                     ? IpamConfig.defaults()
-                    : PoolRanges.of(request.pools().isEmpty() ? DEFAULT_POOLS : request.pools(), request.maskLength());
+                    : PoolRanges.of(request.pools(), request.maskLength());
             host.init(
                     resolve(request.addresses()),
                     pools,
@@ -64,7 +63,7 @@ public record SwarmHandler(SwarmHost host) {
     public SwarmReply join(JoinSwarm request) throws IOException {
         String token = request.token();
         if (token != null) {
-            SwarmHost.checkToken(token);
+            SwarmMembership.checkToken(token);
         }
         List<InetSocketAddress> managers = request.managers().stream()
                 .map(text -> TypedAddress.parse(text, SwarmAddresses.PORT))

@@ -1,5 +1,9 @@
 package io.dunlin.daemon.lifecycle;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
@@ -7,7 +11,6 @@ import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -90,23 +93,14 @@ public final class FileWatcher implements AutoCloseable {
      */
     private void followLink() {
         try {
-            register();
+            for (Path each : List.of(file, Files.exists(file) ? file.toRealPath() : file)) {
+                Path directory = each.getParent();
+                if (directory != null) {
+                    directory.register(events, ENTRY_CREATE, ENTRY_MODIFY, ENTRY_DELETE);
+                }
+            }
         } catch (IOException e) {
             // The file or its directory is missing, possibly only briefly.
-        }
-    }
-
-    /** Registers the directories to watch. Idempotent. */
-    private void register() throws IOException {
-        for (Path each : List.of(file, Files.exists(file) ? file.toRealPath() : file)) {
-            Path directory = each.getParent();
-            if (directory != null) {
-                directory.register(
-                        events,
-                        StandardWatchEventKinds.ENTRY_CREATE,
-                        StandardWatchEventKinds.ENTRY_MODIFY,
-                        StandardWatchEventKinds.ENTRY_DELETE);
-            }
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -14,7 +15,7 @@ import java.util.stream.LongStream;
  *
  * @param statistics reads {@code /proc/stat}, or returns empty if it is not available
  */
-record IdleCpuWait(Statistics statistics, Readiness.Sleeper sleeper) {
+record IdleCpuWait(Supplier<Optional<String>> statistics, Readiness.Sleeper sleeper) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** The maximum number of polls, so that the deferred work still runs on a machine that is always busy. */
@@ -27,12 +28,6 @@ record IdleCpuWait(Statistics statistics, Readiness.Sleeper sleeper) {
     private static final int IDLE = 3;
 
     private static final int IOWAIT = 4;
-
-    /** A source of Linux's CPU statistics. */
-    @FunctionalInterface
-    interface Statistics {
-        Optional<String> read();
-    }
 
     /** The total and the idle time of all CPUs since boot, in clock ticks. */
     private record Ticks(long all, long idle) {}
@@ -71,7 +66,7 @@ record IdleCpuWait(Statistics statistics, Readiness.Sleeper sleeper) {
 
     private Optional<Ticks> ticks() {
         return statistics
-                .read()
+                .get()
                 .flatMap(text -> text.lines().findFirst())
                 .filter(line -> line.matches("cpu( +\\d+){5,}"))
                 .map(line -> {

@@ -240,7 +240,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         }
         IdleCpuWait.ofThisMachine().await();
         try {
-            if (started.running().warmUp()) {
+            if (started.running().node().warmUp()) {
                 // Garbage-collect the packet batches left over from the warm-up. The data path allocates no memory, so
                 // it would never trigger a garbage collection itself.
                 System.gc();

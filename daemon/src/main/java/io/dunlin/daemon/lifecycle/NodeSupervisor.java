@@ -41,16 +41,7 @@ public final class NodeSupervisor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * Starts a node without waiting for its endpoints. Returns empty if the interface no longer has the configured
-     * data-path address.
-     */
-    @FunctionalInterface
-    interface NodeStarter {
-        Optional<RunningNode> at(NodePlan plan);
-    }
-
-    private final NodeStarter start;
+    private final Function<NodePlan, Optional<RunningNode>> start;
     private final Function<NodePlan, Optional<GossipConfig>> gossip;
     private final BiPredicate<NodePlan, Boolean> hasBetterAddress;
     private final Supplier<NodePlan> file;
@@ -70,6 +61,8 @@ public final class NodeSupervisor implements AutoCloseable {
      * Starts the node.
      *
      * @param file rereads the configuration file
+     * @param start starts a node without waiting for its endpoints, or returns empty if the interface no longer has the
+     *     configured data-path address
      * @param gossip extracts the gossip settings from a node configuration, or returns empty if gossip is disabled
      * @param hasBetterAddress tests whether the node should move for another reason than its interface's new address,
      *     given whether it is outbound-only
@@ -77,7 +70,7 @@ public final class NodeSupervisor implements AutoCloseable {
     NodeSupervisor(
             NodePlan plan,
             Supplier<NodePlan> file,
-            NodeStarter start,
+            Function<NodePlan, Optional<RunningNode>> start,
             Function<NodePlan, Optional<GossipConfig>> gossip,
             BiPredicate<NodePlan, Boolean> hasBetterAddress,
             Consumer<String> log) {
@@ -100,10 +93,10 @@ public final class NodeSupervisor implements AutoCloseable {
      */
     private RunningNode start(NodePlan first, UnaryOperator<NodePlan> mergeCommandState) {
         NodePlan next = first;
-        Optional<RunningNode> started = start.at(next);
+        Optional<RunningNode> started = start.apply(next);
         while (started.isEmpty()) {
             next = mergeCommandState.apply(file.get());
-            started = start.at(next);
+            started = start.apply(next);
         }
         plan = next;
         return started.get();

@@ -81,21 +81,13 @@ public final class RunningNode implements AutoCloseable {
                 () -> address.await(
                         () -> mode.start(plan),
                         line -> LOG.warn(log, "node " + plan.node().name() + " " + line)));
-        return node.map(started -> startComponents(started, plan, file, mode, controlSocket, mayRevealKeys, log));
-    }
-
-    private static RunningNode startComponents(
-            OverlayNode node,
-            NodePlan plan,
-            Supplier<NodePlan> file,
-            ClusterMode mode,
-            ControlSocket controlSocket,
-            boolean mayRevealKeys,
-            Consumer<String> log) {
-        var running = new RunningNode(node, mode.initialPlan(plan), file, log);
+        if (node.isEmpty()) {
+            return Optional.empty();
+        }
+        var running = new RunningNode(node.get(), mode.initialPlan(plan), file, log);
         try {
             running.startComponents(plan, mode, controlSocket, mayRevealKeys);
-            return running;
+            return Optional.of(running);
         } catch (RuntimeException e) {
             try {
                 running.close();
@@ -108,11 +100,6 @@ public final class RunningNode implements AutoCloseable {
 
     OverlayNode node() {
         return node;
-    }
-
-    /** Warms up the node's data path; see {@link OverlayNode#warmUp}. */
-    boolean warmUp() throws IOException {
-        return node.warmUp();
     }
 
     /** Returns the gossip listen address, with the port that the node has taken if that is not the configured one. */

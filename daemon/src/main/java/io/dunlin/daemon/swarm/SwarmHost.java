@@ -450,11 +450,6 @@ public final class SwarmHost implements AutoCloseable {
         return requireMember().credentials();
     }
 
-    /** Throws {@link IllegalArgumentException} if the string is not a well-formed join token. */
-    public static void checkToken(String token) {
-        SwarmMembership.checkToken(token);
-    }
-
     /** Stops the swarm's tasks on this host, even if the node has not started yet. */
     public void stopTasks() throws IOException {
         SwarmMode current = swarm;

@@ -56,7 +56,7 @@ class ConnectionFuzzTest {
             if (request.has("network")) {
                 var network = RequestCodec.decode(request.get("network"), NetworkJson.class)
                         .toSpec();
-                assertThat(resent(NetworkJson.of(network), NetworkJson.class).toSpec())
+                assertThat(resent(PlainRequests.networkJson(network), NetworkJson.class).toSpec())
                         .isEqualTo(network);
             }
             if (request.has("endpoint")) {

@@ -22,7 +22,6 @@ import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.spec.HostAddresses;
-import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.SettingChange;
 import io.dunlin.daemon.api.spec.TaskChange;
@@ -57,7 +56,7 @@ class RequestCodecTest {
         assertSentAs(new RemoveNetwork("a", false), "{'ask':'remove-network','network':'a'}");
         assertSentAs(UpdateNode.ofRole("a", "worker", false), "{'ask':'update-node','node':'a','role':'worker'}");
         assertSentAs(
-                new CreateNetwork(NetworkJson.of(NetworkSpec.named("a"))),
+                new CreateNetwork(PlainRequests.networkJson(NetworkSpec.named("a"))),
                 "{'ask':'create-network','network':{'name':'a'}}");
         assertSentAs(new InitSwarm(HostAddresses.DEFAULTS, List.of(), null, false), "{'ask':'swarm-init'}");
         assertSentAs(UpdateService.of(null, "a", PublishedChange.NONE, null), "{'ask':'update-service','service':'a'}");

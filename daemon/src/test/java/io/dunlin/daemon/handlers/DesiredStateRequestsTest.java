@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
@@ -15,11 +16,9 @@ import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
 import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
-import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.api.spec.EndpointJson;
-import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkOptions;
@@ -144,12 +143,12 @@ class DesiredStateRequestsTest extends NodeUnderControl {
 
     @Test
     void commandsCreateAndRemoveNetworks() throws IOException {
-        assertThat(ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND.internal()))))
+        assertThat(ask(client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND.internal()))))
                         .networks())
                 .containsExactly(new NetworksReply.Network(
                         "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", null));
         refuses(
-                client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))),
+                client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND))),
                 "network \"backend\" is already defined (created by a command): use a unique name");
         refuses(
                 client -> client.send(new RemoveNetwork("front", false)),
@@ -168,7 +167,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 client ->
                         client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(EndpointSpec.named("db"), false))),
                 "the node is not attached to any network: create one with overlay-node network create");
-        ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))));
+        ask(client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND))));
         String namespace = directory.resolve("db").toString();
         EndpointSpec db = EndpointSpec.named("db")
                 .address("10.0.0.9")
@@ -196,7 +195,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     @Test
     void anInvalidEndpointIsRejectedAndNotRetried() throws IOException {
         ask(client -> client.sendAndWait(
-                new CreateNetwork(NetworkJson.of(NetworkSpec.named("backend").vni(7)))));
+                new CreateNetwork(PlainRequests.networkJson(NetworkSpec.named("backend").vni(7)))));
         refuses(
                 client -> client.sendAndWait(new AttachEndpoint(
                         null, EndpointJson.of(EndpointSpec.named("db").address("203.0.113.9"), false))),
@@ -208,7 +207,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     @Test
     void aServiceOfACommandOutlivesAReloadThatChangesItsNetwork() throws IOException {
         reload(BACKEND, List.of());
-        ask(client -> client.sendAndWait(CreateService.of(null, ServiceSpec.named("web"), List.of(), null)));
+        ask(client -> client.sendAndWait(PlainRequests.createService(null, ServiceSpec.named("web"), List.of())));
         assertThat(reload(BACKEND.internal(), List.of()).lines())
                 .containsExactly("changed: network backend", "changed: service backend/web");
         assertThat(ask(client -> client.send(new ListServices())).services()).hasSize(1);

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
-import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -47,7 +47,7 @@ class ForwardTest extends NodeUnderControl {
     void workload() throws IOException {
         try (var client = ControlClient.connect(path)) {
             var _ = client.sendAndWait(new CreateNetwork(
-                    NetworkJson.of(NetworkSpec.named("backend").subnet("10.0.0.0/24"))));
+                    PlainRequests.networkJson(NetworkSpec.named("backend").subnet("10.0.0.0/24"))));
         }
         endpoint = node.networks().getFirst().attach(EndpointSpec.named("web").sockets());
         ServerSocket listening = endpoint.serverSocketFactory().createServerSocket(80);

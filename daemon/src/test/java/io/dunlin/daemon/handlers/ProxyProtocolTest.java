@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
-import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
-import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
@@ -44,11 +43,11 @@ class ProxyProtocolTest extends NodeUnderControl {
     private ServerSocket publish(String options) throws IOException {
         try (var client = ControlClient.connect(path)) {
             client.sendAndWait(new CreateNetwork(
-                    NetworkJson.of(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"))));
+                    PlainRequests.networkJson(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"))));
         }
         try (var client = ControlClient.connect(path)) {
             String port = "published=" + HOST + ":" + PORT + ",target=80," + options;
-            var request = CreateService.of("backend", ServiceSpec.named("web"), PublishedPort.parse(port), null);
+            var request = PlainRequests.createService("backend", ServiceSpec.named("web"), PublishedPort.parse(port));
             published = Objects.requireNonNull(
                             client.sendAndWait(request).services().getFirst().endpoint())
                     .format();

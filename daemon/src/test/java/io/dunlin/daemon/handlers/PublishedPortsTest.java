@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
-import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
-import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -59,7 +58,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     private ServicesReply publish(String port) throws IOException {
         return ask(client -> client.sendAndWait(
-                CreateService.of("backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port), null)));
+                PlainRequests.createService("backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port))));
     }
 
     private static String published(ServicesReply reply) {
@@ -68,7 +67,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     private void setUp() throws IOException {
         ask(client -> client.sendAndWait(new CreateNetwork(
-                NetworkJson.of(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24")))));
+                PlainRequests.networkJson(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24")))));
         assertThat(published(publish(PORT + ":80"))).isEqualTo(HOST + ":" + PORT + "->80/tcp");
     }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServicesReply;
-import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
 import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
@@ -58,7 +58,7 @@ class ServiceRequestsTest extends NodeUnderControl {
     @Test
     void createsListsDrainsAndRemovesServices() throws IOException {
         refuses(
-                client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
+                client -> client.sendAndWait(PlainRequests.createService(null, web("80"), List.of())),
                 "node n is not attached to any network");
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         network.attach(EndpointSpec.named("web.1").service("web").weight(2).inMemory());
@@ -84,7 +84,7 @@ class ServiceRequestsTest extends NodeUnderControl {
                 List.of(),
                 null);
 
-        assertThat(ask(client -> client.sendAndWait(CreateService.of(null, web("80:8080", "53/udp"), List.of(), null)))
+        assertThat(ask(client -> client.sendAndWait(PlainRequests.createService(null, web("80:8080", "53/udp"), List.of())))
                         .services())
                 .containsExactly(service);
         assertThat(ask(client -> client.send(new ListServices())).services()).containsExactly(service);
@@ -93,7 +93,7 @@ class ServiceRequestsTest extends NodeUnderControl {
                 .containsExactly(service);
 
         refuses(
-                client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
+                client -> client.sendAndWait(PlainRequests.createService(null, web("80"), List.of())),
                 "network \"backend\" already has a service \"web\"");
         refuses(
                 client -> client.send(new InspectService("front", "web")),

@@ -14,7 +14,7 @@ import java.util.List;
  * allowing gossip a fixed time. One unresponsive peer must not keep a program from starting, so the waits for all peers
  * are bounded.
  */
-public final class PeerSync {
+public record PeerSync(OverlayNode node, JoinSettings settings, Progress progress) {
     private static final PrintableLog LOG = PrintableLog.of(PeerSync.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -26,16 +26,6 @@ public final class PeerSync {
 
     /** The time after which a guest, whose start has no time limit, continues without what it is waiting for. */
     private static final Duration GUEST_TIMEOUT = Duration.ofSeconds(20);
-
-    private final OverlayNode node;
-    private final JoinSettings settings;
-    private final Progress progress;
-
-    public PeerSync(OverlayNode node, JoinSettings settings, Progress progress) {
-        this.node = node;
-        this.settings = settings;
-        this.progress = progress;
-    }
 
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
     void awaitClusterState() throws InterruptedException {

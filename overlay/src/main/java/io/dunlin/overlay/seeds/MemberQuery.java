@@ -24,16 +24,16 @@ import java.util.Optional;
 /**
  * Asks a gossip member questions without joining its cluster. A node that joined under a name in use would overwrite
  * the announcements of the rightful owner, so the name is checked this way first. Thread-safe.
+ *
+ * @param config provides the cluster's key and label
+ * @param source the local address to connect from, or empty to let the routing table decide
  */
-final class MemberQuery {
+record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
     /** Long enough for one retransmission of the SYN. */
     private static final int CONNECT_MILLIS = 1500;
 
     private static final int READ_MILLIS = 5000;
     private static final int FIRST_BUFFER = 4096;
-
-    private final GossipConfig config;
-    private final Optional<InetAddress> source;
 
     /** The outcome of asking for the member list. */
     sealed interface Answer {
@@ -56,16 +56,6 @@ final class MemberQuery {
         record Swarm() implements Answer {}
 
         record Unreachable(String reason) implements Answer {}
-    }
-
-    /**
-     * Prepares to ask with the cluster's key and label.
-     *
-     * @param source the local address to connect from, or empty to let the routing table decide
-     */
-    MemberQuery(GossipConfig config, Optional<InetAddress> source) {
-        this.config = config;
-        this.source = source;
     }
 
     /** Requests the member list with a push/pull exchange in which this side has no members. */

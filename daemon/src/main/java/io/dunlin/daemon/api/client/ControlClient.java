@@ -48,7 +48,7 @@ public final class ControlClient implements AutoCloseable {
     private volatile ControlConnection connection;
     private boolean isConnectionUsed;
 
-    private ControlClient(Path path, Duration noticeDelay, Duration timeout) throws IOException {
+    ControlClient(Path path, Duration noticeDelay, Duration timeout) throws IOException {
         this.path = path;
         this.noticeDelay = noticeDelay;
         this.timeout = timeout;
@@ -61,11 +61,7 @@ public final class ControlClient implements AutoCloseable {
      * @throws BadInput if no node listens there, or the socket belongs to another user
      */
     public static ControlClient connect(Path path) throws IOException {
-        return connect(path, NOTICE_DELAY, TIMEOUT);
-    }
-
-    static ControlClient connect(Path path, Duration noticeDelay, Duration timeout) throws IOException {
-        return new ControlClient(path, noticeDelay, timeout);
+        return new ControlClient(path, NOTICE_DELAY, TIMEOUT);
     }
 
     /** Sends a request, and waits up to 10 seconds for the reply. */

@@ -15,7 +15,6 @@ import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.lb.Strategy;
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.service.ServiceJson;
@@ -59,14 +58,6 @@ public final class ServiceRequests {
             List<String> allowFrom,
             @Nullable String allowMode)
             implements Request<ServicesReply> {
-        public static CreateService of(
-                @Nullable String network,
-                ServiceSpec service,
-                List<PublishedPort> published,
-                @Nullable TaskChange tasks) {
-            return of(network, service, ServiceChange.of(new PublishedChange(published, List.of()), tasks));
-        }
-
         public static CreateService of(@Nullable String network, ServiceSpec service, ServiceChange settings) {
             return new CreateService(
                     network,
@@ -145,12 +136,8 @@ public final class ServiceRequests {
         /** Returns the requested change, apart from the rollback. */
         public ServiceChange change() {
             var ports = new PublishedChange(PublishedChange.parse(publishAdd), PublishedChange.parse(publishRemove));
-            try {
-                Strategy parsed = strategy == null ? null : Strategy.parse(strategy);
-                return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth, access, parsed);
-            } catch (IllegalArgumentException e) {
-                throw new BadInput(e);
-            }
+            Strategy parsed = BadInput.validated(() -> strategy == null ? null : Strategy.parse(strategy));
+            return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth, access, parsed);
         }
     }
 

@@ -80,11 +80,7 @@ public record AccessChange(
             throw new BadInput("service \"" + service + "\" would have no access rules, so the mode " + allowMode
                     + " has no effect: add a rule with --allow-from");
         }
-        try {
-            return modeOr(AccessMode.of(before)).policy(rules);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> modeOr(AccessMode.of(before)).policy(rules));
     }
 
     private AccessMode modeOr(AccessMode current) {

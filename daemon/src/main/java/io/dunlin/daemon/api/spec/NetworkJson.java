@@ -49,10 +49,6 @@ public record NetworkJson(
         public static final SwarmOptions NONE = new SwarmOptions(List.of(), List.of(), false, Map.of(), 0);
     }
 
-    public static NetworkJson of(NetworkSpec spec) {
-        return of(spec, NetworkOptions.DEFAULT, false, false, SwarmOptions.NONE);
-    }
-
     public static NetworkJson of(
             NetworkSpec spec, NetworkOptions options, boolean hasGateway, boolean isAttachable, SwarmOptions swarm) {
         Vni vni = spec.vni();

@@ -27,13 +27,9 @@ public record PublishedChange(List<PublishedPort> added, List<PublishedPort> rem
      * @throws BadInput if a port is invalid
      */
     public static List<PublishedPort> parse(List<String> ports) {
-        try {
-            return ports.stream()
-                    .flatMap(text -> PublishedPort.parse(text).stream())
-                    .toList();
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> ports.stream()
+                .flatMap(text -> PublishedPort.parse(text).stream())
+                .toList());
     }
 
     /** Returns the string representation of each port. This is the inverse of {@link #parse}. */

@@ -69,11 +69,7 @@ public record ServiceChange(
                         strategy == null ? before.spec() : before.spec().strategy(strategy))
                 .published(ports.applyTo(name, before.published()))
                 .policy(access.applyTo(name, before.policy()));
-        try {
-            return withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks)));
     }
 
     /**

@@ -69,11 +69,7 @@ public record TaskChange(
      * @throws BadInput if a value is invalid, or neither an image nor a program is specified
      */
     public Tasks create() {
-        try {
-            return applyTo(new Tasks(workload.create(), placement.create(settings)));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> applyTo(new Tasks(workload.create(), placement.create(settings))));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
+import io.dunlin.swarm.assembly.SwarmAgent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     private static void validate(SwarmService service, ServiceChange change) {
         ServiceDefinition after = change.applyTo(service.definition());
         service.tasks()
-                .ifPresent(before -> SwarmControl.checkUpdate(
+                .ifPresent(before -> SwarmAgent.checkUpdate(
                         before, service.replicas(), after.tasks().orElseThrow(), after.replicas()));
     }
 

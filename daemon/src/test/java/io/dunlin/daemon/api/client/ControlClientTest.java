@@ -3,8 +3,8 @@ package io.dunlin.daemon.api.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.reply.ServicesReply;
-import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.node.ServiceSpec;
@@ -39,19 +39,19 @@ class ControlClientTest {
         var isWaited = new CountDownLatch(1);
         try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listener.bind(UnixDomainSocketAddress.of(path));
-            var creating = ControlClient.connect(path, AT_ONCE, SHORT);
+            var creating = new ControlClient(path, AT_ONCE, SHORT);
             var answer = new CompletableFuture<ServicesReply>();
             Thread.ofVirtual().start(() -> {
                 try {
                     answer.complete(creating.sendAndWait(
-                            CreateService.of(null, ServiceSpec.named("web"), List.of(), null), isWaited::countDown));
+                            PlainRequests.createService(null, ServiceSpec.named("web"), List.of()), isWaited::countDown));
                 } catch (IOException | RuntimeException e) {
                     answer.completeExceptionally(e);
                 }
             });
             isWaited.await();
             try (var node = listener.accept();
-                    var asking = ControlClient.connect(path, AT_ONCE, SHORT)) {
+                    var asking = new ControlClient(path, AT_ONCE, SHORT)) {
                 // This request started later and times out, so the first one has already outlasted the timeout.
                 assertThatThrownBy(() -> asking.send(new ListServices()))
                         .isInstanceOf(IOException.class)
