@@ -101,7 +101,6 @@ final class ConfigCommand extends CommandGroup {
         }
     }
 
-    /** The base class of commands that take one or more configs. */
     abstract static class PerConfigCommand extends ClientCommand {
         @Parameters(paramLabel = "CONFIG", arity = "1..*", description = "Config names or IDs.")
         private List<String> configs = new ArrayList<>();

@@ -19,7 +19,6 @@ abstract class DockerCommand extends ConsoleCommand implements Callable<Integer>
     /** Returns what the user asked for, as the subject of an error message. */
     abstract String feature();
 
-    /** Returns the arguments for Docker's CLI. */
     abstract List<String> arguments();
 
     @Override

@@ -41,7 +41,6 @@ final class GossipOptions {
         LOCAL
     }
 
-    /** Returns whether any of these options is present. */
     boolean isPresent() {
         return keyFile != null || profile != null || label != null;
     }

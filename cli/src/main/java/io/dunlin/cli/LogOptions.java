@@ -28,7 +28,6 @@ final class LogOptions {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private LogFormat format;
 
-    /** Configures logging with these options. */
     void apply() {
         ProgramLog.configure(level, format);
     }

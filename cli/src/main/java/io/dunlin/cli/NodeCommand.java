@@ -66,7 +66,6 @@ final class NodeCommand extends CommandGroup {
         /** Returns the lines to print for a node after its request has succeeded. */
         abstract List<String> lines(NodesReply.Node node);
 
-        /** Returns whether this command revoked the manager role of the given node. */
         boolean revokesManagerRole(NodesReply.Node node) {
             return false;
         }

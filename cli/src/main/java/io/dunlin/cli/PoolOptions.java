@@ -22,7 +22,6 @@ final class PoolOptions {
                     + PoolRanges.IPV4_MASK + " for IPv4, " + PoolRanges.IPV6_MASK + " for IPv6.")
     private @Nullable Integer maskLength;
 
-    /** Returns whether any of these options is present. */
     boolean isPresent() {
         return pools != null || maskLength != null;
     }

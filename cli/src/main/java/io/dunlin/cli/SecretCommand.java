@@ -114,7 +114,6 @@ final class SecretCommand extends CommandGroup {
         }
     }
 
-    /** The base class of commands that take one or more secrets. */
     abstract static class PerSecretCommand extends ClientCommand {
         @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Secret names or IDs.")
         private List<String> secrets = new ArrayList<>();

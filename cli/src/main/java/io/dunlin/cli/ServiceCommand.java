@@ -54,7 +54,6 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service drain web web.2    # no new connections to backend web.2"
         })
 final class ServiceCommand extends CommandGroup {
-    /** The base class of commands that act on one existing service. */
     abstract static class SingleServiceCommand extends NetworkScopedCommand {
         @Parameters(index = "0", paramLabel = "SERVICE", description = "The service name.")
         @SuppressWarnings("NullAway.Init") // set by picocli

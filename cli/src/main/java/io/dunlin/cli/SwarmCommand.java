@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
             "  overlay-node swarm join --token-file token 192.168.99.100:2377"
         })
 final class SwarmCommand extends CommandGroup {
-    /** Returns the instructions for joining the swarm in the given role. */
     private static List<String> joinInstructions(String role, SwarmReply swarm) {
         return List.of(
                 "To add a " + role + " to this swarm, run the following command:",

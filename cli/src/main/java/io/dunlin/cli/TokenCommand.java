@@ -129,7 +129,6 @@ final class TokenCommand extends CommandGroup {
         }
     }
 
-    /** The base class of commands that take one or more tokens. */
     abstract static class PerTokenCommand extends ClientCommand {
         @Parameters(paramLabel = "NAME", arity = "1..*", description = "Token names or IDs.")
         private List<String> names = new ArrayList<>();

@@ -149,7 +149,6 @@ final class DemoReport {
         out.println(line.toString().stripTrailing());
     }
 
-    /** Writes the results as JSON. */
     void write(Path file, String version) throws IOException {
         var mapper =
                 JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();

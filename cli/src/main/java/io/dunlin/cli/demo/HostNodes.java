@@ -24,7 +24,6 @@ final class HostNodes {
         this.topology = topology;
     }
 
-    /** Returns the control socket path for the given host's node. */
     Path control(String host) {
         return lab.state().resolve("dunlin").resolve(host + ".sock");
     }

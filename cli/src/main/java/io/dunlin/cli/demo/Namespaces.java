@@ -72,7 +72,6 @@ record Namespaces(Programs programs, String prefix) {
         }
     }
 
-    /** Returns the names of all namespaces that start with the given prefix. */
     static List<String> all(String namePrefix) throws IOException {
         var names = new ArrayList<String>();
         if (Files.isDirectory(DIRECTORY)) {

@@ -34,7 +34,6 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    /** The exit code and output of a program. */
     record Outcome(int exitCode, String output, String errors) {
         boolean succeeded() {
             return exitCode == 0;

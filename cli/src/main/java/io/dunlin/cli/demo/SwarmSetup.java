@@ -76,7 +76,6 @@ record SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) 
                 + (topology.managers().contains(workload) ? " --service " + Topology.SERVICE : "");
     }
 
-    /** Attaches a workload to the encrypted network. */
     String attach(Workload workload) throws IOException {
         return console.run(workload.host(), attachCommand(workload));
     }

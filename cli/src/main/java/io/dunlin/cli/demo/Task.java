@@ -24,7 +24,6 @@ record Task<T>(FutureTask<T> future) {
         return results;
     }
 
-    /** Waits for the result. */
     T result() throws IOException {
         try {
             return future.get();

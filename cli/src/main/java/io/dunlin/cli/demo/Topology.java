@@ -76,7 +76,6 @@ record Topology(Namespaces namespaces) {
         return workloads().subList(0, NAMES.size() - 1);
     }
 
-    /** Returns the workloads on manager nodes. */
     List<Workload> managers() {
         return onNodes().subList(0, MANAGERS);
     }

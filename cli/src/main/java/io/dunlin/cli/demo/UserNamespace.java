@@ -27,7 +27,6 @@ final class UserNamespace {
         return Optional.ofNullable(System.getenv(OUTSIDE));
     }
 
-    /** Runs the demo in a user namespace and returns its exit code. */
     static int run(List<String> demoArguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 "unshare",

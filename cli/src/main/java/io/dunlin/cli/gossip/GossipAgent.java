@@ -70,7 +70,6 @@ public final class GossipAgent {
         this.events = events;
     }
 
-    /** Prints membership changes and received messages as events. */
     private record EventPrinter(EventLines events) implements GossipListener {
         @Override
         public void joined(Member member) {

@@ -61,7 +61,6 @@ final class RepeatedEvents {
         return occurrences != null;
     }
 
-    /** Returns whether any repeat counts are waiting to be reported. */
     boolean hasCounts() {
         return recent.values().stream().anyMatch(occurrences -> occurrences.repeats > 0);
     }

@@ -40,7 +40,6 @@ public final class PathText {
                 + (node.state().equals("outbound-only") ? ", home nodes: " + SwarmText.listOrNone(node.homes()) : "");
     }
 
-    /** Returns the report of {@code netcheck}. */
     public static List<String> report(NetcheckReply check) {
         ReachabilityReply node = check.reachability();
         var lines = new ArrayList<String>();

@@ -137,7 +137,6 @@ public final class ServiceText {
                         : "");
     }
 
-    /** Returns the number of healthy backends. */
     public static long healthy(ServicesReply.Service service) {
         return service.backends().stream()
                 .filter(backend -> backend.state().equals("healthy"))

@@ -26,7 +26,6 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
         return new HttpResponse(status, TEXT, Map.of(), message + "\n");
     }
 
-    /** Returns a copy with additional headers. */
     public HttpResponse with(Map<String, String> more) {
         var all = new LinkedHashMap<>(headers);
         all.putAll(more);

@@ -13,7 +13,6 @@ public interface Response {
      */
     void sendTo(Client client) throws IOException;
 
-    /** Returns a response that consists of one value. */
     static Response of(Object value) {
         return client -> client.send(value);
     }

@@ -62,7 +62,6 @@ final class CniResult {
         return result;
     }
 
-    /** Returns the gateway address of one of the network's subnets. */
     static IpAddress gateway(OverlayNetwork network, Cidr subnet) {
         return network.gateways().stream().filter(subnet::contains).findFirst().orElseThrow();
     }

@@ -80,18 +80,15 @@ public record NodePlan(
         return NodeFile.parseBoolean(settings.getOrDefault("liveRestore", "false"));
     }
 
-    /** Returns a copy with the given address pools. */
     public NodePlan pools(PoolsConfig pools) {
         return new NodePlan(
                 location, settings, node.pools(pools), options, control, associations, networks, warnings, docker);
     }
 
-    /** Returns a copy with the given options. */
     public NodePlan options(NodeOptions options) {
         return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
     }
 
-    /** Returns a copy with the given DNS settings. */
     public NodePlan names(NamesConfig names) {
         return new NodePlan(
                 location, settings, node.names(names), options, control, associations, networks, warnings, docker);
@@ -103,7 +100,6 @@ public record NodePlan(
                 location, settings, node, options, control, associations, networks, warnings, Optional.of(run));
     }
 
-    /** Returns a copy with the given networks. */
     public NodePlan networks(List<DesiredNetwork> networks) {
         return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
     }

@@ -266,7 +266,6 @@ public final class PlanCheck {
         }
     }
 
-    /** A named endpoint or service and its location in the file. */
     private record Named(String kind, String name, String place) {}
 
     /** Strips the trailing colon from a location prefix, for use in the middle of a message. */

@@ -24,7 +24,6 @@ final class ServicesReader {
         return services(network).stream().map(ServicesReader::service).toList();
     }
 
-    /** Reads the published ports of the network's services. */
     static List<DesiredNetwork.Port> published(MappingReader network) {
         return services(network).stream()
                 .flatMap(from -> {

@@ -27,7 +27,6 @@ record SecretHandler(Supplier<Swarm> swarm) {
         return SecretsReply.of(List.of(swarm.get().removeSecret(request.secret())));
     }
 
-    /** Decodes the content of a secret or a config. */
     static byte[] decode(String data, String kind) {
         try {
             return Base64.getDecoder().decode(data.replaceAll("\\s", ""));

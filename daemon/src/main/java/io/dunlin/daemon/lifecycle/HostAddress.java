@@ -29,7 +29,6 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
         T run() throws IOException;
     }
 
-    /** Creates an instance for the data-path address in the given configuration. */
     static HostAddress of(NodePlan plan, Readiness.Sleeper sleeper) {
         return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), sleeper);
     }

@@ -21,7 +21,6 @@ record IdleCpuWait(Supplier<Optional<String>> statistics, Readiness.Sleeper slee
     /** The maximum number of polls, so that the deferred work still runs on a machine that is always busy. */
     private static final int MAX_POLLS = 60;
 
-    /** The minimum fraction of CPU time that must be idle. */
     private static final double MIN_IDLE_FRACTION = 0.4;
 
     /** The indexes of the idle and iowait fields in a "cpu" line; see proc_stat(5). */

@@ -83,7 +83,6 @@ public final class NodeSupervisor implements AutoCloseable {
         this.running = start(plan, UnaryOperator.identity());
     }
 
-    /** Returns the current node. */
     RunningNode running() {
         return running;
     }

@@ -26,7 +26,6 @@ public final class StateDirectory {
         return state.resolve("dunlin").resolve(name);
     }
 
-    /** Returns the state directory for the named node and the current user. */
     public static Path ofThisUser(String name) {
         return of(name, System.getProperty("user.name"), System.getenv(), Path.of(System.getProperty("user.home")));
     }

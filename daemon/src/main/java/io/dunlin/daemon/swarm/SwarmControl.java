@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
  * @param swarm the API for managing the swarm's networks, services, tasks, secrets and nodes
  */
 public record SwarmControl(Swarm swarm, BooleanSupplier managerCheck) {
-    /** Returns whether this node is currently a manager. */
     public boolean isManager() {
         return managerCheck.getAsBoolean();
     }

@@ -95,7 +95,6 @@ public final class SwarmHost implements AutoCloseable {
         this.log = log;
     }
 
-    /** Returns the node's current cluster mode. */
     public ClusterMode mode() {
         SwarmMode current = swarm;
         return current == null ? ClusterMode.STANDALONE : current;
@@ -256,7 +255,6 @@ public final class SwarmHost implements AutoCloseable {
         node.restart("it has joined a swarm");
     }
 
-    /** Restores a swarm from a backup file. */
     public synchronized void restore(SwarmAddresses addresses, Path file) throws IOException {
         requireNoMembership();
         SwarmBackup backup;
@@ -440,7 +438,6 @@ public final class SwarmHost implements AutoCloseable {
         return node.engineApi();
     }
 
-    /** Returns the host's membership status. */
     public MemberStatus status() {
         return requireMember().status();
     }

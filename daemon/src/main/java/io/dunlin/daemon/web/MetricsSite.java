@@ -14,7 +14,6 @@ import java.util.Optional;
 
 /** Serves {@code /metrics} for {@code run --metrics}, in the format that the scraper requests. */
 public final class MetricsSite implements WebServer.Site {
-    /** The path of the metrics endpoint. */
     public static final String PATH = "/metrics";
 
     private final ControlSocket controlSocket;

@@ -71,7 +71,6 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** Returns the bound address. */
     public InetSocketAddress address() throws IOException {
         return (InetSocketAddress) server.address();
     }

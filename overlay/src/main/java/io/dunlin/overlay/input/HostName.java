@@ -25,7 +25,6 @@ public final class HostName {
         }
     }
 
-    /** Converts a host name to a valid node name. */
     public static String toNodeName(String host) {
         String name = host.replaceAll("[^A-Za-z0-9_.-]", "-")
                 .replaceAll("\\.{2,}", ".")

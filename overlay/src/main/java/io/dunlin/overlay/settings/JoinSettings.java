@@ -36,7 +36,6 @@ public record JoinSettings(
         boolean isGuest,
         Wording wording,
         Consumer<String> log) {
-    /** Returns the addresses to join through. */
     public List<HostPort> join(int defaultPort) {
         return join.stream()
                 .map(text -> TypedAddress.parse(text, defaultPort))

@@ -103,7 +103,6 @@ public record ServiceTasks(
                     status.completed().map(Instant::toString).orElse(null));
         }
 
-        /** Returns whether the update is in the given state. */
         public boolean is(UpdateStatus.State other) {
             return state.equals(other.text());
         }
@@ -129,7 +128,6 @@ public record ServiceTasks(
                 service.update().map(Update::of).orElse(null));
     }
 
-    /** Returns whether the tasks run to completion. */
     public boolean runsToCompletion() {
         return Replicas.Mode.REPLICATED_JOB.text().equals(mode)
                 || Replicas.Mode.GLOBAL_JOB.text().equals(mode);

@@ -159,7 +159,6 @@ public record ServicesReply(List<Service> services) {
         }
     }
 
-    /** The health check configuration for a service's backends. */
     public record Health(String check, long intervalMillis, long timeoutMillis, int retries) {
         static Health of(HealthCheck check) {
             return new Health(

@@ -67,7 +67,6 @@ public record StatsReply(
         }
     }
 
-    /** The sent and received traffic counters for one local endpoint. */
     public record Workload(String endpoint, Traffic traffic) {}
 
     public static StatsReply of(OverlayNode node) {

@@ -82,7 +82,6 @@ public record TasksReply(
                     task.result().map(Task::text).orElse(null));
         }
 
-        /** Returns whether the task is in the given state. */
         public boolean is(SwarmTask.State other) {
             return state.equals(text(other));
         }

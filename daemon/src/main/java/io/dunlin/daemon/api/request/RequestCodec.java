@@ -55,7 +55,6 @@ public final class RequestCodec {
         return JsonInclude.Value.construct(rule, JsonInclude.Include.ALWAYS);
     }
 
-    /** Returns the operation that a request type declares. */
     public static Operation operation(Class<?> type) {
         return Objects.requireNonNull(type.getAnnotation(Operation.class), type.getName());
     }

@@ -105,7 +105,6 @@ public final class RequestSchema {
         return hasText ? "[…]" : value.toString();
     }
 
-    /** The JSON type required for a field. */
     private enum JsonType {
         STRING("a string"),
         BOOLEAN("true or false"),

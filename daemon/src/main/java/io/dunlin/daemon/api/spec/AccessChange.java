@@ -25,7 +25,6 @@ public record AccessChange(
         boolean allowAll) {
     public static final AccessChange NONE = of(List.of(), null);
 
-    /** The change that removes all rules. */
     public static final AccessChange ALLOW_ALL = new AccessChange(List.of(), List.of(), List.of(), null, true);
 
     /** Returns the change that gives a new service its rules. */

@@ -42,7 +42,6 @@ public record ServiceChange(
         return new ServiceChange(ports, tasks, Map.of(), List.of(), null, AccessChange.NONE, null);
     }
 
-    /** Returns a copy with other registry credentials. */
     public ServiceChange registryAuth(@Nullable RegistryLogin other) {
         return new ServiceChange(ports, tasks, labels, withoutLabels, other, access, strategy);
     }

@@ -23,14 +23,12 @@ public record TaskOptionChange(
         @Confidential Map<String, List<String>> options, Map<String, List<String>> withoutOptions) {
     public static final TaskOptionChange NONE = new TaskOptionChange(Map.of(), Map.of());
 
-    /** Returns the values that this change sets for an option. */
     <T> List<T> values(TaskOption<T> option) {
         return options.getOrDefault(option.name(), List.of()).stream()
                 .map(option::parse)
                 .toList();
     }
 
-    /** Returns whether this change removes an option. */
     boolean removes(TaskOption<?> option) {
         return withoutOptions.containsKey(option.name());
     }

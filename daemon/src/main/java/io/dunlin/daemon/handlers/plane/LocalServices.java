@@ -44,7 +44,6 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
         return all.get(index);
     }
 
-    /** Describes the services of all networks. */
     public List<ServicesReply.Service> describeAll() {
         return node.networks().stream()
                 .flatMap(network -> network.services().all().stream().map(status -> describe(network, status)))
