@@ -8,8 +8,6 @@ import picocli.CommandLine.Option;
 
 /** The options that define address pools. They have the same names as Docker's. */
 final class PoolOptions {
-    private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
-
     @Option(
             names = "--default-addr-pool",
             paramLabel = "CIDR",
@@ -24,7 +22,6 @@ final class PoolOptions {
                     + PoolRanges.IPV4_MASK + " for IPv4, " + PoolRanges.IPV6_MASK + " for IPv6.")
     private @Nullable Integer maskLength;
 
-    /** Returns whether any of these options is present. */
     boolean isPresent() {
         return pools != null || maskLength != null;
     }
@@ -35,6 +32,6 @@ final class PoolOptions {
      * @throws io.dunlin.overlay.input.BadInput if a pool is not in CIDR notation
      */
     IpamConfig config() {
-        return PoolRanges.of(pools == null ? DEFAULT_POOLS : pools, maskLength);
+        return PoolRanges.of(pools == null ? List.of() : pools, maskLength);
     }
 }

@@ -24,7 +24,6 @@ final class ServicesReader {
         return services(network).stream().map(ServicesReader::service).toList();
     }
 
-    /** Reads the published ports of the network's services. */
     static List<DesiredNetwork.Port> published(MappingReader network) {
         return services(network).stream()
                 .flatMap(from -> {
@@ -76,8 +75,7 @@ final class ServicesReader {
             spec = from.optional("strategy", "round-robin", Strategy::parse)
                     .map(spec::strategy)
                     .orElse(spec);
-            boolean prefersLocal =
-                    from.optional("preferLocal", "true", NodeFile::parseBoolean).orElse(false);
+            boolean prefersLocal = from.flag("preferLocal", false);
             return new DesiredNetwork.Service(
                             Origin.file(from.location()), health(from).of(prefersLocal ? spec.preferLocal() : spec))
                     .policy(policy(from));

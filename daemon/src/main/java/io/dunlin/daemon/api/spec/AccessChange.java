@@ -25,7 +25,6 @@ public record AccessChange(
         boolean allowAll) {
     public static final AccessChange NONE = of(List.of(), null);
 
-    /** The change that removes all rules. */
     public static final AccessChange ALLOW_ALL = new AccessChange(List.of(), List.of(), List.of(), null, true);
 
     /** Returns the change that gives a new service its rules. */
@@ -80,11 +79,7 @@ public record AccessChange(
             throw new BadInput("service \"" + service + "\" would have no access rules, so the mode " + allowMode
                     + " has no effect: add a rule with --allow-from");
         }
-        try {
-            return modeOr(AccessMode.of(before)).policy(rules);
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> modeOr(AccessMode.of(before)).policy(rules));
     }
 
     private AccessMode modeOr(AccessMode current) {

@@ -42,7 +42,6 @@ public record ServiceChange(
         return new ServiceChange(ports, tasks, Map.of(), List.of(), null, AccessChange.NONE, null);
     }
 
-    /** Returns a copy with other registry credentials. */
     public ServiceChange registryAuth(@Nullable RegistryLogin other) {
         return new ServiceChange(ports, tasks, labels, withoutLabels, other, access, strategy);
     }
@@ -69,11 +68,7 @@ public record ServiceChange(
                         strategy == null ? before.spec() : before.spec().strategy(strategy))
                 .published(ports.applyTo(name, before.published()))
                 .policy(access.applyTo(name, before.policy()));
-        try {
-            return withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput(e);
-        }
+        return BadInput.validated(() -> withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks)));
     }
 
     /**
