@@ -44,6 +44,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -90,7 +91,7 @@ class GeneratedSpecsPropertyTest {
         var platform = new MemoryPlatform((_, _) -> true);
         manager = new MemoryMember(managers, platform, host, "manager", "198.18.0.1", Role.MANAGER);
         worker = new MemoryMember(managers, platform, host, "worker", "198.18.0.2", Role.WORKER);
-        swarm = new ManagedSwarm(manager.part, host, manager.node);
+        swarm = new ManagedSwarm(manager.part, host, manager.node, Map::of);
         swarm.createNetwork(SwarmNetworkSpec.named("backend").subnet("10.0.0.0/22"));
         swarm.createSecret("known", new byte[] {1});
         RouteTable routes =

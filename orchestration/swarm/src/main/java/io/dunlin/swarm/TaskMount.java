@@ -1,7 +1,7 @@
 package io.dunlin.swarm;
 
 import io.dunlin.swarm.spec.Fields;
-import io.dunlin.swarm.spec.Sizes;
+import io.dunlin.swarm.spec.Quantities;
 import io.dunlin.swarm.spec.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,7 +158,7 @@ public final class TaskMount {
             case "volume-driver" -> driver = Values.word(value);
             case "volume-opt" -> put(driverOptions, value);
             case "volume-label" -> put(labels, value);
-            case "tmpfs-size" -> tmpfsBytes = Sizes.bytes(value);
+            case "tmpfs-size" -> tmpfsBytes = Quantities.bytes(value);
             case "tmpfs-mode" -> {
                 require(
                         value.matches("0?[0-7]{1,4}"),

@@ -120,10 +120,10 @@ class InvalidServicesTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        swarm = new ManagedSwarm(part, host, node);
+        swarm = new ManagedSwarm(part, host, node, Map::of);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
         services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
-        agent = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, services, log::add);
+        agent = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, "", true, services, log::add);
         orchestrator = new Orchestrator(part, host, node, log::add);
     }
 

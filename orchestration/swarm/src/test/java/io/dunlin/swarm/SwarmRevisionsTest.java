@@ -63,7 +63,7 @@ class SwarmRevisionsTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), member, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        swarm = new ManagedSwarm(member, host, node);
+        swarm = new ManagedSwarm(member, host, node, Map::of);
         Ingress.create(member.requireManager(), host);
     }
 

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -118,19 +119,13 @@ public final class ByteReader {
 
     public SortedMap<String, String> stringMap() {
         var stringMap = new TreeMap<String, String>();
-        list(ByteReader::entry).forEach(entry -> {
-            if (!stringMap.isEmpty() && stringMap.lastKey().compareTo(entry.key()) >= 0) {
-                throw new MalformedBytesException("\"" + entry.key() + "\" is out of order");
+        list(in -> Map.entry(in.string(), in.string())).forEach(entry -> {
+            if (!stringMap.isEmpty() && stringMap.lastKey().compareTo(entry.getKey()) >= 0) {
+                throw new MalformedBytesException("\"" + entry.getKey() + "\" is out of order");
             }
-            stringMap.put(entry.key(), entry.value());
+            stringMap.put(entry.getKey(), entry.getValue());
         });
         return Collections.unmodifiableSortedMap(stringMap);
-    }
-
-    private record Entry(String key, String value) {}
-
-    private Entry entry() {
-        return new Entry(string(), string());
     }
 
     /** Returns whether all input has been read. */

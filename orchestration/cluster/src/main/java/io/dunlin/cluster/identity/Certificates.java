@@ -51,11 +51,7 @@ public final class Certificates {
 
     /** Returns the digest of a certificate's public key, formatted as a node ID. */
     public static String keyDigest(X509Certificate certificate) {
-        try {
-            return RootCa.node(certificate.getPublicKey());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
-        }
+        return RootCa.node(certificate.getPublicKey());
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.dunlin.cluster.identity;
 
+import io.dunlin.cluster.bytes.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
@@ -77,13 +77,7 @@ public final class JoinToken {
 
     /** Returns the token's SHA-256 hash. It needs no salt or stretching, because the secret has 128 random bits. */
     public String hash() {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256").digest(format().getBytes(StandardCharsets.US_ASCII)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(format().getBytes(StandardCharsets.US_ASCII)));
     }
 
     boolean hasRootDigest(String digest) {

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.identity;
 
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -196,8 +196,8 @@ public final class RootCa {
         return node(keyOf(request));
     }
 
-    static String node(PublicKey key) throws GeneralSecurityException {
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+    static String node(PublicKey key) {
+        byte[] digest = Sha256.of(key.getEncoded());
         return Identifiers.toBase36(Arrays.copyOf(digest, SECRET_BYTES), JoinToken.SECRET_DIGITS);
     }
 
@@ -248,8 +248,7 @@ public final class RootCa {
 
     /** Returns the digest of a root CA certificate, in the form used in join tokens. */
     static String digest(X509Certificate root) throws GeneralSecurityException {
-        return Identifiers.toBase36(
-                MessageDigest.getInstance("SHA-256").digest(root.getEncoded()), JoinToken.DIGEST_DIGITS);
+        return Identifiers.toBase36(Sha256.of(root.getEncoded()), JoinToken.DIGEST_DIGITS);
     }
 
     /**

@@ -6,17 +6,14 @@ import io.dunlin.cluster.raft.RaftIdentity;
 import java.util.List;
 import java.util.Optional;
 
-/** A manager's response to a join request or a certificate renewal request. */
-final class Admission {
-    final byte[] certificate;
-    final List<String> roots;
-
-    /** The addresses of the managers, encoded by {@link AddressBook}. */
-    final byte[] managers;
-
-    final Optional<ManagerData> managerData;
-
-    /** The additional data that is sent only to a node with the manager role. */
+/**
+ * A manager's response to a join request or a certificate renewal request.
+ *
+ * @param managers the addresses of the managers, encoded by {@link AddressBook}
+ */
+@SuppressWarnings("ArrayRecordComponent") // Admissions are never compared.
+record Admission(byte[] certificate, List<String> roots, byte[] managers, Optional<ManagerData> managerData) {
+    /** What only a node with the manager role is sent. A record's {@code toString} would reveal the key. */
     static final class ManagerData {
         /** The root CA certificate and private key, in PEM format, for the new manager to store. */
         final String root;
@@ -27,13 +24,6 @@ final class Admission {
             this.root = root;
             this.identity = identity;
         }
-    }
-
-    Admission(byte[] certificate, List<String> roots, byte[] managers, Optional<ManagerData> managerData) {
-        this.certificate = certificate;
-        this.roots = roots;
-        this.managers = managers;
-        this.managerData = managerData;
     }
 
     byte[] toBytes() {

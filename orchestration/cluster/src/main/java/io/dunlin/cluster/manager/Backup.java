@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.ByteArrayInputStream;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -75,7 +75,7 @@ public final class Backup {
                 .string(root)
                 .int64(index)
                 .byteArray(state);
-        return out.bytes(sha256().digest(out.toBytes())).toBytes();
+        return out.bytes(Sha256.of(out.toBytes())).toBytes();
     }
 
     /**
@@ -103,7 +103,7 @@ public final class Backup {
     }
 
     private static Backup read(InputStream source, long size) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         var in = new DataInputStream(new DigestInputStream(source, digest));
         try {
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
@@ -154,13 +154,5 @@ public final class Backup {
 
     private static IOException corrupt(String finding) {
         return new IOException("not a swarm backup, or a corrupt one: " + finding);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
-        }
     }
 }

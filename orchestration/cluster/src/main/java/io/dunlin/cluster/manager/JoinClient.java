@@ -20,7 +20,6 @@ import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Optional;
 
 /** The client side of the RPCs that join a swarm and renew a certificate. */
 public final class JoinClient {
@@ -114,27 +113,17 @@ public final class JoinClient {
 
     private static Member member(KeyPair keys, ByteReader response) throws IOException, GeneralSecurityException {
         Admission admission = Admission.read(response);
-        return new Member(
-                Credentials.of(keys, admission.certificate, admission.roots),
-                admission.managers,
-                admission.managerData);
+        return new Member(Credentials.of(keys, admission.certificate(), admission.roots()), admission);
     }
 
     /** The result of a successful join or certificate renewal: the node's credentials and the managers' addresses. */
     public static final class Member {
         private final Credentials credentials;
-        private final byte[] managers;
-        private final Optional<Admission.ManagerData> managerData;
+        private final Admission admission;
 
-        /**
-         * Creates the result of a join or a renewal.
-         *
-         * @param managers the addresses of the managers, encoded by {@link AddressBook}
-         */
-        Member(Credentials credentials, byte[] managers, Optional<Admission.ManagerData> managerData) {
+        private Member(Credentials credentials, Admission admission) {
             this.credentials = credentials;
-            this.managers = managers;
-            this.managerData = managerData;
+            this.admission = admission;
         }
 
         public Credentials credentials() {
@@ -143,19 +132,19 @@ public final class JoinClient {
 
         /** Returns whether the node has the manager role and must {@linkplain #startManager start a manager}. */
         public boolean isManager() {
-            return managerData.isPresent();
+            return admission.managerData().isPresent();
         }
 
         /** Adds the managers' addresses to an address book. */
         void addManagersTo(AddressBook book) {
-            book.merge(new ByteReader(managers));
+            book.merge(new ByteReader(admission.managers()));
         }
 
         /** Starts this node's manager. */
         public Manager startManager(Manager.Setup setup) throws IOException {
             addManagersTo(setup.book());
             Admission.ManagerData data =
-                    managerData.orElseThrow(() -> new IllegalStateException("this node is a worker"));
+                    admission.managerData().orElseThrow(() -> new IllegalStateException("this node is a worker"));
             return Manager.start(setup, credentials, RootCa.read(data.root), data.identity);
         }
     }

@@ -32,7 +32,7 @@ public final class LeaderRounds implements AutoCloseable {
         this.timer = new RoundTimer(host);
         this.onChange = timer::wake;
         this.onAssignments = assignments -> {
-            if (assignments.view().raftId() > 0 || isSubscribed()) {
+            if (assignments.view().raftId() > 0 || replica != null) {
                 timer.wake();
             }
         };
@@ -82,10 +82,6 @@ public final class LeaderRounds implements AutoCloseable {
         replica = current;
         current.addObserver(onChange);
         return false;
-    }
-
-    private boolean isSubscribed() {
-        return replica != null;
     }
 
     private void unsubscribe() {

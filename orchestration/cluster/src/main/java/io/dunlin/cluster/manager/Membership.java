@@ -144,7 +144,7 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public void setQueryHandler(UnaryOperator<byte[]> answers) {
-        worker.answer(answers);
+        worker.queries().setHandler(answers);
     }
 
     @Override
@@ -184,7 +184,7 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public boolean reachesManagers() {
-        return worker.reachesManagers();
+        return worker.contact().isEstablished();
     }
 
     @Override
@@ -288,7 +288,7 @@ public final class Membership implements ClusterMember, Closeable {
     /** Returns whether this node has been removed from the swarm. A removed node can only call {@link #leave}. */
     @Override
     public boolean isRemoved() {
-        return worker.isRemoved();
+        return worker.contact().isRemoved();
     }
 
     @Override

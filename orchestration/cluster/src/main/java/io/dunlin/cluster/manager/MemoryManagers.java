@@ -29,8 +29,6 @@ import java.util.stream.Collectors;
  * are applied to a real {@link ClusterState}, without Raft, certificates, files or sockets. Thread-safe.
  */
 public final class MemoryManagers {
-    private static final int KEY_BYTES = 32;
-
     /**
      * The number of gossip keys in use. The previous key is kept alongside the newest one, because some nodes may not
      * have received the newest key yet.
@@ -106,9 +104,7 @@ public final class MemoryManagers {
     }
 
     private void addKey() {
-        var key = new byte[KEY_BYTES];
-        host.random().nextBytes(key);
-        gossipKeys.addFirst(key);
+        gossipKeys.addFirst(AesGcmCipher.newKey(host.random()));
         if (gossipKeys.size() > GOSSIP_KEYS) {
             gossipKeys.removeLast();
         }

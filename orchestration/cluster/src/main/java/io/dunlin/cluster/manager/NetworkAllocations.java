@@ -3,9 +3,8 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.ipam.Address;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -75,6 +74,10 @@ public record NetworkAllocations(String network, List<Shard> shards) {
 
     /** The first 128 bits of a shard's SHA-256 hash. */
     record Digest(long high, long low) {
+        static Digest of(ByteWriter content) {
+            return read(new ByteReader(Sha256.of(content.toBytes())));
+        }
+
         static void write(ByteWriter out, Digest digest) {
             out.int64(digest.high).int64(digest.low);
         }
@@ -99,16 +102,10 @@ public record NetworkAllocations(String network, List<Shard> shards) {
             boolean hasGrants = !taskServices.isEmpty()
                     || entries.stream().anyMatch(entry -> entry.grants().isPresent());
             this.form = hasGrants ? Form.GRANTS : Form.ADDRESSES;
-            try {
-                // The digest of a shard without grants must be the one that version 0.3.0 computes.
-                var out = new ByteWriter();
-                writeContent(hasGrants ? out.constant(form) : out);
-                byte[] content = out.toBytes();
-                this.digest = Digest.read(
-                        new ByteReader(MessageDigest.getInstance("SHA-256").digest(content)));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("the JDK does not provide SHA-256", e);
-            }
+            // The digest of a shard without grants must be the one that version 0.3.0 computes.
+            var out = new ByteWriter();
+            writeContent(hasGrants ? out.constant(form) : out);
+            this.digest = Digest.of(out);
         }
 
         private void writeContent(ByteWriter out) {

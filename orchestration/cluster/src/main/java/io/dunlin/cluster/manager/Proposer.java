@@ -7,14 +7,18 @@ import io.dunlin.cluster.raft.Quorum;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.WorkerRequests;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,8 +27,10 @@ import java.util.stream.Collectors;
 /**
  * Commits requests through Raft. The leader commits a request locally, and a follower forwards it to the leader.
  * Requests are retried across leader changes.
+ *
+ * @param commitTimeout how long a change may wait for a leader
  */
-final class Proposer {
+record Proposer(Consensus consensus, AddressBook managers, RpcClient rpc, Host host, Duration commitTimeout) {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
@@ -33,25 +39,6 @@ final class Proposer {
      * after a full disk has been cleaned up, the very next request succeeds.
      */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(3);
-
-    private final Consensus consensus;
-    private final AddressBook managers;
-    private final RpcClient rpc;
-    private final Host host;
-    private final Duration commitTimeout;
-
-    /**
-     * Creates the proposer.
-     *
-     * @param commitTimeout how long a change may wait for a leader
-     */
-    Proposer(Consensus consensus, AddressBook managers, RpcClient rpc, Host host, Duration commitTimeout) {
-        this.host = host;
-        this.consensus = consensus;
-        this.managers = managers;
-        this.rpc = rpc;
-        this.commitTimeout = commitTimeout;
-    }
 
     /**
      * Commits a request, retrying until it has an outcome.
@@ -98,13 +85,55 @@ final class Proposer {
      */
     Outcome commitLocally(Request request) throws IOException {
         try {
-            return Proposals.propose(consensus, request).get(LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return propose(request).get(LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("this manager is not the leader, or cannot commit", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted: the change may or may not have taken effect");
         }
+    }
+
+    /**
+     * The result of validating a request.
+     *
+     * @param admitted the request to append to the Raft log if it was not rejected
+     */
+    private record Verdict(Optional<Outcome> rejection, Request admitted) {}
+
+    /**
+     * Proposes a request to Raft, unless it is a worker's and {@link WorkerRequests} rejects it. The future fails if
+     * this manager is not the leader.
+     */
+    private CompletableFuture<Outcome> propose(Request request) {
+        String self = consensus.identity().self().node();
+        if (request.sender().equals(self)) {
+            return consensus.propose(request);
+        }
+        return consensus.read(state -> validate(state, request)).thenCompose(verdict -> {
+            if (verdict.rejection().isEmpty() && verdict.admitted().equals(request)) {
+                return consensus.propose(request);
+            }
+            // The request may refer to a network or task that a newly elected leader has not applied yet. Commit a
+            // no-op to catch up, and validate again before rejecting or trimming the request.
+            var noOp =
+                    new Request(self, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, new Command.Detach("", self, ""));
+            return consensus
+                    .propose(noOp)
+                    .thenCompose(_ -> consensus.read(state -> validate(state, request)))
+                    .thenCompose(current -> current.rejection()
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(() -> consensus.propose(current.admitted())));
+        });
+    }
+
+    private static Verdict validate(ClusterState state, Request request) {
+        if (state.isManager(request.sender())) {
+            return new Verdict(Optional.empty(), request);
+        }
+        return new Verdict(
+                WorkerRequests.checkForm(request).or(() -> WorkerRequests.checkAgainst(state, request)),
+                WorkerRequests.trimmed(state, request));
     }
 
     private Outcome forward(Peer leader, Request request) throws IOException {

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Admits nodes to the swarm and issues their certificates. */
-final class Registrar {
+record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, AddressBook book, Host host) {
     /** How long to wait for this manager's replica to catch up with the leader. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -36,30 +36,12 @@ final class Registrar {
     /** The longest validity of a temporary node's certificate, because its departure is not remembered for good. */
     private static final Duration TEMPORARY_VALIDITY = Duration.ofDays(1);
 
-    private final RootCaStore roots;
-    private final Consensus consensus;
-    private final ClusterStore store;
-    private final AddressBook book;
-    private final Host host;
-
     /**
      * What a valid token entitles its holder to.
      *
      * @param token the token's ID if it is scoped
      */
     private record Grant(Role role, Optional<String> token) {}
-
-    Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, AddressBook book, Host host) {
-        this.roots = roots;
-        this.consensus = consensus;
-        this.store = store;
-        this.book = book;
-        this.host = host;
-    }
-
-    RootCaStore roots() {
-        return roots;
-    }
 
     private void catchUp() throws IOException {
         new ReadBarrier(consensus.identity().self().node(), store, host).await();

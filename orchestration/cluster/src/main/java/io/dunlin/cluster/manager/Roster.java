@@ -6,8 +6,6 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.manager.NetworkAllocations.Digest;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,17 +74,8 @@ public final class Roster {
 
     private record Shard(Digest digest, List<Entry> entries) {
         static Shard of(List<Entry> entries) {
-            return new Shard(hash(new ByteWriter().string("nodes").list(entries, Entry::write)), List.copyOf(entries));
-        }
-    }
-
-    /** The content starts with a label, because a node reports its roster's digest and those of allocations in one list. */
-    private static Digest hash(ByteWriter content) {
-        try {
-            return Digest.read(
-                    new ByteReader(MessageDigest.getInstance("SHA-256").digest(content.toBytes())));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
+            Digest digest = Digest.of(new ByteWriter().string("nodes").list(entries, Entry::write));
+            return new Shard(digest, List.copyOf(entries));
         }
     }
 
@@ -95,8 +84,9 @@ public final class Roster {
     private Roster(List<Shard> shards, List<Version> history) {
         this.history = history;
         this.shards = List.copyOf(shards);
-        this.digest =
-                hash(new ByteWriter().string("roster").list(shards, (out, shard) -> Digest.write(out, shard.digest())));
+        // The content starts with a label, because a node reports this digest and those of allocations in one list.
+        this.digest = Digest.of(
+                new ByteWriter().string("roster").list(shards, (out, shard) -> Digest.write(out, shard.digest())));
         for (Shard shard : shards) {
             for (Entry entry : shard.entries()) {
                 if (entry.id().isEmpty()) {

@@ -53,10 +53,7 @@ record StoredAssignments(WorkerFiles files) {
         files.discardIfOutdated(
                 ASSIGNMENTS,
                 outdated -> decode(outdated)
-                        .filter(earlier -> now.hasStartedTaskSince(earlier)
-                                || now.hasNewRulesSince(earlier)
-                                || now.view().requiresVerified()
-                                        && !earlier.view().requiresVerified())
+                        .filter(earlier -> now.hasStartedTaskSince(earlier) || now.hasNewRulesSince(earlier))
                         .isPresent());
     }
 

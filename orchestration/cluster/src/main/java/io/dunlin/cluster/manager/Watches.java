@@ -152,11 +152,6 @@ final class Watches {
         return true;
     }
 
-    /** Like the four-argument overload, but omits address allocations, which version 0.2.0 nodes cannot decode. */
-    CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known) {
-        return next(state, node, known, false);
-    }
-
     /**
      * Queues a query for a node and immediately completes the node's pending long-poll request. Returns false if the
      * node is not polling this manager.

@@ -27,7 +27,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,8 +61,7 @@ public final class Worker implements Closeable {
     private final Thread poller;
     private volatile Optional<Assignments> assignments;
     private volatile String renewalError = "";
-    private final QueryResponder queries =
-            new QueryResponder(ClusterThreads.builder().name("dunlin-manager-query")::start, this::sendReply);
+    private final QueryResponder queries;
     // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
     private Optional<Assignments> delivered = Optional.empty();
     private long version = VersionedUpdate.NO_VERSION;
@@ -104,6 +102,8 @@ public final class Worker implements Closeable {
                 connector,
                 setup.host(),
                 setup.commitTimeout());
+        this.queries =
+                new QueryResponder(ClusterThreads.builder().name("dunlin-manager-query")::start, session::sendReply);
         this.poller =
                 ClusterThreads.builder().name("dunlin-assignment-poller").unstarted(RestartingLoop.of(this::pollLoop));
     }
@@ -208,6 +208,10 @@ public final class Worker implements Closeable {
         return contact;
     }
 
+    QueryResponder queries() {
+        return queries;
+    }
+
     KnownAddresses addresses() {
         return addresses;
     }
@@ -215,11 +219,6 @@ public final class Worker implements Closeable {
     /** Returns whether this is a temporary node, which has no files. */
     boolean isTemporary() {
         return files.isInMemory();
-    }
-
-    /** Returns whether the swarm has removed this node, which is permanent. */
-    boolean isRemoved() {
-        return contact.isRemoved();
     }
 
     /** Returns this node's ID. */
@@ -250,10 +249,6 @@ public final class Worker implements Closeable {
         return Stream.of(lost.isEmpty() ? renewalError : lost, files.problem())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
-    }
-
-    boolean reachesManagers() {
-        return contact.isEstablished();
     }
 
     /**
@@ -424,15 +419,6 @@ public final class Worker implements Closeable {
             setup.listener().accept(now);
             delivered = assignments;
         }
-    }
-
-    /** Sets the handler for the managers' queries; see {@link ClusterMember#setQueryHandler}. */
-    void answer(UnaryOperator<byte[]> other) {
-        queries.setHandler(other);
-    }
-
-    private void sendReply(byte[] reply) throws IOException {
-        session.sendReply(reply);
     }
 
     /**

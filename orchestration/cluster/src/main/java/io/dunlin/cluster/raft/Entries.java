@@ -67,7 +67,7 @@ final class Entries {
 
     /** Returns the approximate serialized size of a Raft log entry, in bytes. */
     static int size(Object operation) {
-        return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.size() : 0);
+        return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.bytes().length : 0);
     }
 
     /** Creates a snapshot with a single chunk. Snapshots are never split. */

@@ -30,8 +30,4 @@ final class Payload {
     Request request() {
         return Request.read(bytes);
     }
-
-    int size() {
-        return bytes.length;
-    }
 }

@@ -21,8 +21,4 @@ public record Quorum(List<Peer> voting, List<Peer> unreachable) {
     public int needed() {
         return voting.size() / 2 + 1;
     }
-
-    public boolean isMet() {
-        return voting.size() - unreachable.size() >= needed();
-    }
 }

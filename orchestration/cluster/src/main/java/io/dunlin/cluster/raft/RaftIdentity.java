@@ -2,8 +2,6 @@ package io.dunlin.cluster.raft;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.microraft.RaftEndpoint;
-import java.util.List;
 
 /**
  * A manager's identity in a Raft group.
@@ -29,9 +27,5 @@ public record RaftIdentity(String swarm, Peer founder, Peer self) {
     /** Parses the output of {@link #write}. */
     public static RaftIdentity read(ByteReader in) {
         return new RaftIdentity(in.string(), (Peer) Peer.read(in), (Peer) Peer.read(in));
-    }
-
-    List<RaftEndpoint> initial() {
-        return List.of(founder);
     }
 }

@@ -91,7 +91,7 @@ final class RaftMember implements RaftNodeExecutor {
         } else if (machine.applied() > 0) {
             throw new CorruptLogException(Vote.FILE, "is missing");
         } else {
-            builder.setLocalEndpoint(identity.self()).setInitialGroupMembers(identity.initial());
+            builder.setLocalEndpoint(identity.self()).setInitialGroupMembers(List.of(identity.founder()));
         }
         this.node = builder.build();
         this.trimmer = new LogTrimmer(node);
@@ -162,7 +162,7 @@ final class RaftMember implements RaftNodeExecutor {
      */
     CompletableFuture<Outcome> propose(Payload payload) {
         var result = new CompletableFuture<Outcome>();
-        int bytes = payload.size();
+        int bytes = payload.bytes().length;
         synchronized (this) {
             if (isStopped) {
                 return CompletableFuture.failedFuture(new IllegalStateException("the manager is stopped"));

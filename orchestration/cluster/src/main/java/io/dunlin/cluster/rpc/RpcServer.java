@@ -97,14 +97,9 @@ public final class RpcServer implements Closeable {
      *
      * @param tls supplies the context for each new connection, because certificates are renewed
      * @param handlers creates a handler for each connection
+     * @param tunnels is offered the connections of other protocols
      * @throws IOException if the address cannot be bound
      */
-    public static RpcServer open(InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers)
-            throws IOException {
-        return open(address, tls, handlers, Tunnels.NONE);
-    }
-
-    /** Starts a server that offers the connections of other protocols to {@code tunnels}. */
     public static RpcServer open(
             InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels)
             throws IOException {
@@ -119,11 +114,7 @@ public final class RpcServer implements Closeable {
         return serve(server, tls, handlers, tunnels);
     }
 
-    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers) {
-        return serve(server, tls, handlers, Tunnels.NONE);
-    }
-
-    private static RpcServer serve(
+    static RpcServer serve(
             ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
         var rpcServer = new RpcServer(server, tls, handlers, tunnels);
         ClusterThreads.builder().name("dunlin-rpc-accept").start(() -> {

@@ -17,13 +17,7 @@ import java.util.stream.Collectors;
  *   <li>When the last of these tasks has ended, or its node has been removed, the subnets and the VNI are released.
  * </ol>
  */
-final class NetworkTransitions {
-    private final StateData data;
-
-    NetworkTransitions(StateData data) {
-        this.data = data;
-    }
-
+record NetworkTransitions(StateData data) {
     Outcome create(NetworkEntry network) {
         String older = data.nodes.olderThan(ClusterState.EXTENDED_LEVEL, _ -> network.hasCustomGateway());
         if (!older.isEmpty()) {

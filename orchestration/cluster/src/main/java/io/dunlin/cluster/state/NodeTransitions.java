@@ -9,15 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The transitions that add, change and remove nodes, with their effects on addresses, tasks and keys. */
-final class NodeTransitions {
-    private final StateData data;
-    private final TaskTransitions tasks;
-
-    NodeTransitions(StateData data, TaskTransitions tasks) {
-        this.data = data;
-        this.tasks = tasks;
-    }
-
+record NodeTransitions(StateData data, TaskTransitions tasks) {
     Outcome change(String id, Supplier<Outcome> change) {
         Optional<NodeEntry> before = data.nodes.find(id);
         Outcome outcome = change.get();

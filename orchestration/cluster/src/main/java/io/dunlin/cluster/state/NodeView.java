@@ -3,9 +3,8 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.ipam.Address;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
 
@@ -232,15 +231,7 @@ public record NodeView(
 
     /** Returns the SHA-256 digest of the encoded view. */
     public byte[] digest() {
-        return sha256(toBytes());
-    }
-
-    static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
-        }
+        return Sha256.of(toBytes());
     }
 
     /**

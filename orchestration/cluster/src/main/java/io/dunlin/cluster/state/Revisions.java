@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.bytes.Sha256;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -86,7 +87,7 @@ public final class Revisions {
 
     /** Returns a number from 1 to 2^30, which leaves room for counting even in a client that uses 32 bits. */
     private static long digest(ByteWriter content) {
-        return 1L + (ByteBuffer.wrap(NodeView.sha256(content.toBytes())).getInt() >>> 2);
+        return 1L + (ByteBuffer.wrap(Sha256.of(content.toBytes())).getInt() >>> 2);
     }
 
     // ------------------------------------------------------------------ changes

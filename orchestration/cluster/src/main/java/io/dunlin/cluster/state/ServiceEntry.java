@@ -11,6 +11,7 @@ import static io.dunlin.cluster.state.ServiceKeys.RUN;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.state.ServiceKeys.Trait;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
@@ -161,7 +162,7 @@ public record ServiceEntry(
     /** Returns a digest of the ports and settings, which changes with every effective update. */
     String version() {
         return HexFormat.of()
-                .formatHex(NodeView.sha256(new ByteWriter()
+                .formatHex(Sha256.of(new ByteWriter()
                         .list(ports, PublishedPort::write)
                         .stringMap(settings)
                         .toBytes()));

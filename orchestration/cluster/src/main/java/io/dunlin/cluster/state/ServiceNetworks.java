@@ -18,23 +18,15 @@ import java.util.Optional;
  * <p>A service's name must be unique in each of its networks. Aliases need not be: as in Docker, several services may
  * share an alias, which may also be another service's name.
  */
-final class ServiceNetworks {
+record ServiceNetworks(IpamState pools, Networks networks) {
     static final int MAX_NETWORKS = 32;
     static final int MAX_ALIASES = 64;
-
-    private final IpamState pools;
-    private final Networks networks;
 
     /** The result of a step that can be rejected. */
     sealed interface Result {
         record Attached(List<Attachment> attachments) implements Result {}
 
         record Refused(Outcome outcome) implements Result {}
-    }
-
-    ServiceNetworks(IpamState pools, Networks networks) {
-        this.pools = pools;
-        this.networks = networks;
     }
 
     /**

@@ -20,13 +20,7 @@ import java.util.stream.Stream;
  *   <li>The removed networks that only this task still used are released.
  * </ol>
  */
-final class TaskTransitions {
-    private final StateData data;
-
-    TaskTransitions(StateData data) {
-        this.data = data;
-    }
-
+record TaskTransitions(StateData data) {
     /** Completes the tasks that were created below the extended level. */
     void onExtendedLevel() {
         for (TaskEntry task : List.copyOf(data.tasks.all())) {

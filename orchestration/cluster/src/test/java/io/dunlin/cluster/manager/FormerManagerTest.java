@@ -334,7 +334,7 @@ class FormerManagerTest {
         KeyPair keys = Keys.generate(random);
         Admission admission = Admission.read(
                 call(legacy, new ByteWriter().constant(RpcMethod.RENEW).byteArray(Keys.signingRequest(keys))));
-        var _ = call(Credentials.of(keys, admission.certificate, admission.roots), watch());
+        var _ = call(Credentials.of(keys, admission.certificate(), admission.roots()), watch());
         awaitNewRoot(first);
     }
 

@@ -11,6 +11,7 @@ import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcServer;
+import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.CreateNetwork;
@@ -150,7 +151,7 @@ class ManagerTest {
         for (Manager manager : List.of(first, second)) {
             assertThat(manager.probe(Set.of(worker.node(), "nobody"))).containsExactly(worker.node());
         }
-        worker.answer(question -> new byte[] {(byte) (question[0] + 1)});
+        worker.queries().setHandler(question -> new byte[] {(byte) (question[0] + 1)});
         for (Manager manager : List.of(first, second)) {
             assertThat(manager.queryNode(worker.node(), new byte[] {6}, Duration.ofSeconds(20)))
                     .containsExactly(7);
@@ -223,7 +224,7 @@ class ManagerTest {
         try (RpcServer gate =
                 RpcServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> tls, () -> {
                     throw new AssertionError("somebody trusts it");
-                })) {
+                }, Tunnels.NONE)) {
             assertThatThrownBy(() -> JoinClient.join(
                             token, gate.address(), "w2", Keys.generate(new SecureRandom()), Clock.systemUTC()))
                     .isInstanceOf(UntrustedPeerException.class)

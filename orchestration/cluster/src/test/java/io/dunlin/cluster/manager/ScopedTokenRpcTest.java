@@ -230,7 +230,7 @@ class ScopedTokenRpcTest {
         await(() -> !uncertified().contains("laptop"));
         assertThat(worker.attachableNetworks()).containsExactly("open");
         commit(new Command.RevokeToken("ci"));
-        await(worker::isRemoved);
+        await(worker.contact()::isRemoved);
     }
 
     private List<String> uncertified() {

@@ -42,7 +42,7 @@ class WatchesTest {
     }
 
     private void watch(String node) {
-        news.put(node, watches.next(state, node, Views.of(state, node).digest()));
+        news.put(node, watches.next(state, node, Views.of(state, node).digest(), false));
     }
 
     private List<String> notified() {
@@ -60,9 +60,9 @@ class WatchesTest {
     void aNodeJustAdmittedByAnotherManagerGetsNoUpdateYet() {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
-        assertThat(watches.next(state, "w1", new byte[0])).isCompletedExceptionally();
+        assertThat(watches.next(state, "w1", new byte[0], false)).isCompletedExceptionally();
         ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
-        assertThat(watches.next(state, "w1", new byte[0]))
+        assertThat(watches.next(state, "w1", new byte[0], false))
                 .isCompletedWithValueMatching(news -> news.view().name().equals("w"));
     }
 

@@ -46,7 +46,7 @@ class QuorumTest {
         String leader = managers.leader();
         Quorum left = managers.consensus(leader).quorum();
         assertThat(nodes(left.unreachable())).containsExactlyInAnyOrderElementsOf(lost);
-        assertThat(left.isMet()).isTrue();
+        assertThat(left.voting().size() - left.unreachable().size()).isGreaterThanOrEqualTo(left.needed());
         if (size == 1) {
             return;
         }
@@ -59,7 +59,7 @@ class QuorumTest {
         managers.run(Duration.ofSeconds(30));
         Quorum none = managers.survivor().quorum();
         assertThat(outcomes).as("%s", managers).hasSize(1);
-        assertThat(none.isMet()).isFalse();
+        assertThat(none.voting().size() - none.unreachable().size()).isLessThan(none.needed());
         assertThat(none.needed()).isEqualTo(size / 2 + 1);
         assertThat(nodes(none.unreachable())).containsExactlyInAnyOrderElementsOf(lost);
 

@@ -31,7 +31,7 @@ class RpcServerTest {
                 throw new IOException("Too many open files");
             }
         };
-        try (RpcServer gate = RpcServer.serve(server, Assertions::fail, Assertions::fail)) {
+        try (RpcServer gate = RpcServer.serve(server, Assertions::fail, Assertions::fail, Tunnels.NONE)) {
             long first = attempts.take();
             assertThat(attempts.take() - first).isGreaterThanOrEqualTo(RpcServer.ACCEPT_BACKOFF.toNanos());
             assertThat(gate.problem()).contains("Too many open files");
@@ -96,7 +96,7 @@ class RpcServerTest {
             handshakes.incrementAndGet();
             throw new IllegalStateException("a closed server started a handshake");
         };
-        try (RpcServer _ = RpcServer.serve(server, tls, Assertions::fail)) {
+        try (RpcServer _ = RpcServer.serve(server, tls, Assertions::fail, Tunnels.NONE)) {
             accepting.acquire();
         }
         closed.release();

@@ -14,7 +14,6 @@ import io.dunlin.swarm.manage.TaskRules;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.agent.HostDescription;
-import io.dunlin.swarm.tasks.agent.HostResources;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
 import java.io.InterruptedIOException;
@@ -76,7 +75,7 @@ public final class SwarmAgent implements AutoCloseable {
                 membership,
                 host,
                 settings.runners(),
-                HostResources.get(),
+                HostDescription.resources(),
                 settings.hostname(),
                 settings.startsTasks(),
                 networks,

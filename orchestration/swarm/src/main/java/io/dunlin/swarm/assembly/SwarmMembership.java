@@ -18,7 +18,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.LinkTunnels;
@@ -93,11 +92,6 @@ public final class SwarmMembership implements Closeable {
             String advertise,
             Consumer<String> log,
             LinkOptions links) {
-        /** Returns the settings of a node that has no files, and is removed from the swarm when it is closed. */
-        public static Settings temporary(String name, String advertise, Consumer<String> log, LinkOptions links) {
-            return new Settings(name, null, new HostPort(advertise, SwarmConfig.MANAGER_PORT), advertise, log, links);
-        }
-
         boolean isTemporary() {
             return directory == null;
         }

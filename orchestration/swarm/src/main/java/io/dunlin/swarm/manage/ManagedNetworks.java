@@ -18,6 +18,7 @@ import io.dunlin.ipam.Family;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;
@@ -122,11 +123,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         return new EndpointSnapshot(
                 state.node(each.node()).map(NodeEntry::name).orElse(each.node()),
                 each.endpoint(),
-                each.addresses().stream().map(ManagedNetworks::ip).toList());
-    }
-
-    private static IpAddress ip(Address address) {
-        return new IpAddress(address.high(), address.low());
+                each.addresses().stream().map(IpamAddresses::ip).toList());
     }
 
     private static SwarmNetwork describe(
@@ -140,7 +137,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .toList(),
                 network.subnets().stream()
                         .flatMap(plan -> plan.gatewayAddress().stream())
-                        .map(ManagedNetworks::ip)
+                        .map(IpamAddresses::ip)
                         .toList(),
                 network.isEncrypted(),
                 network.isInternal(),
@@ -272,7 +269,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             throw new IllegalArgumentException("invalid gateway " + gateway + " for subnet " + subnet
                     + ": expected a host address, not the network or broadcast address");
         }
-        return new Address(gateway.high(), gateway.low());
+        return IpamAddresses.address(gateway);
     }
 
     SwarmNetwork remove(String name, boolean isForced) throws IOException {

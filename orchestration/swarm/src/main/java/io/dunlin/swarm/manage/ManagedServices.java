@@ -17,6 +17,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceStatus.BackendStatus;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.ServiceDefinition;
@@ -28,7 +29,6 @@ import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -209,9 +209,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
         return new SwarmService.Network(
                 network,
                 attachment.aliases(),
-                attachment.vips().stream()
-                        .map(vip -> new IpAddress(vip.high(), vip.low()))
-                        .toList());
+                attachment.vips().stream().map(IpamAddresses::ip).toList());
     }
 
     SwarmService find(@Nullable String network, String name) throws IOException {

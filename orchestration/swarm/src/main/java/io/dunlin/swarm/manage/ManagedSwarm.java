@@ -57,11 +57,6 @@ public final class ManagedSwarm implements Swarm {
     private final SwarmWatches watches;
     private final Supplier<Map<String, HealthReport>> containerHealth;
 
-    /** Creates the interface for a node that runs no containers. */
-    public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
-        this(member, host, node, Map::of);
-    }
-
     /**
      * Creates the swarm management interface for one node.
      *
@@ -250,8 +245,7 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmService updateService(@Nullable String network, String service, UnaryOperator<ServiceDefinition> change)
             throws IOException {
-        var _ = member.requireManager();
-        String id = services.findReadable(network, service).id();
+        String id = updatable(network, service).id();
         changes.update(id, change);
         return services.find(null, id);
     }
@@ -260,16 +254,14 @@ public final class ManagedSwarm implements Swarm {
     public SwarmService updateService(
             @Nullable String network, String service, long expectedIndex, UnaryOperator<ServiceDefinition> change)
             throws IOException {
-        var _ = member.requireManager();
-        String id = services.findReadable(network, service).id();
+        String id = updatable(network, service).id();
         changes.update(id, new RevisionCheck("service " + service, expectedIndex), change);
         return services.find(null, id);
     }
 
     @Override
     public SwarmService revertService(String service, long expectedIndex) throws IOException {
-        var _ = member.requireManager();
-        String id = services.findReadable(null, service).id();
+        String id = updatable(null, service).id();
         changes.revert(id, new RevisionCheck("service " + service, expectedIndex));
         return services.find(null, id);
     }
@@ -282,7 +274,7 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmService rollBack(@Nullable String network, String service) throws IOException {
-        String id = updatable(network, service).id();
+        String id = requireTasks(updatable(network, service)).id();
         changes.rollBack(id);
         return services.find(null, id);
     }
@@ -329,7 +321,7 @@ public final class ManagedSwarm implements Swarm {
 
     private SwarmService updatable(@Nullable String network, String name) throws IOException {
         var _ = member.requireManager();
-        return requireTasks(services.findReadable(network, name));
+        return services.findReadable(network, name);
     }
 
     private static SwarmService requireTasks(SwarmService service) {
@@ -343,8 +335,7 @@ public final class ManagedSwarm implements Swarm {
     @Deprecated
     public SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
-        var _ = member.requireManager();
-        String id = services.findReadable(network, service).id();
+        String id = updatable(network, service).id();
         changes.publish(id, published);
         return services.find(null, id);
     }

@@ -29,13 +29,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Lists the tasks of a swarm's services. Thread-safe. */
-final class ManagedTasks {
+record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedServices parsed) {
     private static final Comparator<TaskEntry> BY_SLOT =
             Comparator.comparingInt(TaskEntry::slot).thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder());
-
-    private final ClusterMember member;
-    private final TaskSummaries summaries;
-    private final ParsedServices parsed;
 
     /** An immutable snapshot of a task. */
     private record TaskSnapshot(
@@ -65,12 +61,6 @@ final class ManagedTasks {
     /** A task, with what only the rest of the cluster state tells about it. */
     private record Listed(
             TaskEntry task, Optional<ServiceEntry> service, String node, Map<String, List<IpAddress>> addresses) {}
-
-    ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedServices parsed) {
-        this.member = member;
-        this.summaries = summaries;
-        this.parsed = parsed;
-    }
 
     List<SwarmTask> current(String service) throws IOException {
         return list(state -> state.tasks().stream()

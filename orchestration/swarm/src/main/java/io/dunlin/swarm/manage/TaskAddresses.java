@@ -6,6 +6,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.ipam.Address;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Collections;
 import java.util.HashMap;
@@ -42,9 +43,7 @@ final class TaskAddresses {
             endpoint(task, byNetwork.computeIfAbsent(id, this::index))
                     .ifPresent(endpoint -> all.put(
                             name,
-                            endpoint.addresses().stream()
-                                    .map(address -> new IpAddress(address.high(), address.low()))
-                                    .toList()));
+                            endpoint.addresses().stream().map(IpamAddresses::ip).toList()));
         }
         return Collections.unmodifiableMap(all);
     }

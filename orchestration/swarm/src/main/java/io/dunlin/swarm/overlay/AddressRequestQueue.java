@@ -38,12 +38,12 @@ final class AddressRequestQueue {
         void onRejected(Endpoint endpoint, List<Address> addresses, String reason);
     }
 
-    AddressRequestQueue(String node, ClusterMember membership, Host host, RejectionListener rejectionListener) {
+    AddressRequestQueue(ClusterMember membership, Host host, RejectionListener rejectionListener) {
         this.rejectionListener = rejectionListener;
         this.membership = membership;
         this.host = host;
         this.thread = BlockingThreads.builder()
-                .name("dunlin-address-requests-" + node)
+                .name("dunlin-address-requests-" + membership.node())
                 .start(RestartingLoop.of(this::run));
     }
 

@@ -73,7 +73,7 @@ final class ManagedAddresses implements AddressAuthority {
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
         this.beforeAttach = beforeAttach;
-        this.requests = new AddressRequestQueue(membership.node(), membership, host, held::onRejected);
+        this.requests = new AddressRequestQueue(membership, host, held::onRejected);
         this.collector = new AddressCollector(requests);
         membership.addListener(listener);
         this.cleaner = BlockingThreads.builder()

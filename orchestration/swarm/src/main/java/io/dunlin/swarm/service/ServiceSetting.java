@@ -1,8 +1,8 @@
 package io.dunlin.swarm.service;
 
+import static io.dunlin.swarm.spec.Quantities.bytes;
 import static io.dunlin.swarm.spec.Quantities.cpus;
 import static io.dunlin.swarm.spec.Quantities.ratio;
-import static io.dunlin.swarm.spec.Sizes.bytes;
 import static java.lang.Integer.parseInt;
 import static java.util.Locale.ROOT;
 

@@ -21,16 +21,6 @@ public record AgentEnvironment(
         Function<Assignment, TaskAttachments> attachments,
         Consumer<String> log,
         boolean startsTasks) {
-    /** Creates the environment of an agent that starts tasks. */
-    public AgentEnvironment(
-            Host host,
-            ThreadFactory threads,
-            String hostname,
-            Function<Assignment, TaskAttachments> attachments,
-            Consumer<String> log) {
-        this(host, threads, hostname, attachments, log, true);
-    }
-
     /** Returns a thread that has not been started. */
     public Thread newThread(String name, Runnable code) {
         Thread thread = threads.newThread(code);

@@ -40,7 +40,7 @@ final class RecordingUser {
 
     /** @param node any node. A listing asks it only for backends and failed peers, and it has neither */
     RecordingUser(RecordingManager manager, OverlayNode node, Transcript transcript, Choices choose) {
-        this.swarm = new ManagedSwarm(manager, manager.host, node);
+        this.swarm = new ManagedSwarm(manager, manager.host, node, Map::of);
         this.manager = manager;
         this.transcript = transcript;
         this.choose = choose;

@@ -13,6 +13,7 @@ import io.dunlin.ipam.Address;
 import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.service.ServiceJson;
 import java.time.Duration;
@@ -58,9 +59,7 @@ public final class ServiceCodec {
                 network,
                 spec.name(),
                 spec.mode() == Service.Mode.VIP,
-                spec.vips().stream()
-                        .map(vip -> new Address(vip.high(), vip.low()))
-                        .toList(),
+                spec.vips().stream().map(IpamAddresses::address).toList(),
                 List.of(),
                 new TreeMap<>());
         return withSpec(entry, spec);

@@ -1,16 +1,23 @@
 package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.state.NodeDescription;
+import io.dunlin.cluster.state.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Describes this host in Docker's terms, for placement constraints and templates. */
+/** Describes this host in Docker's terms, for placement and templates. */
 public final class HostDescription {
     private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
+    private static final Path MEMINFO = Path.of("/proc/meminfo");
+    private static final Pattern TOTAL = Pattern.compile("MemTotal:\\s+(\\d+) kB");
+    private static final int MILLI = 1000;
+    private static final int KIBI = 1024;
 
     private HostDescription() {}
 
@@ -49,5 +56,21 @@ public final class HostDescription {
             case "arm" -> "armv7l";
             default -> name;
         };
+    }
+
+    /** Returns what tasks may reserve: all CPUs, and the total memory reported by /proc/meminfo (proc(5)). */
+    public static Resources resources() {
+        return new Resources((long) MILLI * Runtime.getRuntime().availableProcessors(), memory());
+    }
+
+    private static long memory() {
+        try {
+            Matcher total = TOTAL.matcher(Files.readString(MEMINFO));
+            return total.find()
+                    ? Long.parseLong(total.group(1)) * KIBI
+                    : Runtime.getRuntime().maxMemory();
+        } catch (IOException e) {
+            return Runtime.getRuntime().maxMemory(); // Not Linux: fall back to the JVM's maximum heap size.
+        }
     }
 }

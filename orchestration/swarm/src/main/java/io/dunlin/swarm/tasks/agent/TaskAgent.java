@@ -65,17 +65,6 @@ public final class TaskAgent implements AutoCloseable {
     private boolean isOfferExtended;
     private boolean isStopped;
 
-    /** Starts an agent that reports the node's name as its host name. */
-    public TaskAgent(
-            ClusterMember member,
-            Host host,
-            List<TaskRunner> runners,
-            Resources capacity,
-            TaskNetworks networks,
-            Consumer<String> log) {
-        this(member, host, runners, capacity, "", true, networks, log);
-    }
-
     /**
      * Starts the agent.
      *

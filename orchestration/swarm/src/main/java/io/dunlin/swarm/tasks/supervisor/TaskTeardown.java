@@ -12,25 +12,13 @@ import java.util.function.BooleanSupplier;
  * Stops a task and releases its networks, and handles the failures of both. Confined to the supervisor's thread. Once the
  * supervisor has been released, a failure throws {@link InterruptedException} and is not reported.
  */
-final class TaskTeardown {
+record TaskTeardown(
+        Assignment assignment, TaskExecution execution, TaskRun.Context context, BooleanSupplier isShuttingDown) {
     private static final PrintableLog LOG = PrintableLog.of(TaskTeardown.class);
     private static final Duration STOP_RETRY_INTERVAL = Duration.ofMillis(500);
 
     /** The maximum number of attempts to stop a task during host shutdown. */
     private static final int MAX_STOP_ATTEMPTS = 3;
-
-    private final Assignment assignment;
-    private final TaskExecution execution;
-    private final TaskRun.Context context;
-    private final BooleanSupplier isShuttingDown;
-
-    TaskTeardown(
-            Assignment assignment, TaskExecution execution, TaskRun.Context context, BooleanSupplier isShuttingDown) {
-        this.assignment = assignment;
-        this.execution = execution;
-        this.context = context;
-        this.isShuttingDown = isShuttingDown;
-    }
 
     /**
      * Stops a task that may exist without a handle. Returns false if the runner cannot confirm that it has stopped. A

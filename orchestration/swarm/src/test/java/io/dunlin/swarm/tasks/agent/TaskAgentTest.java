@@ -153,7 +153,7 @@ class TaskAgentTest {
                 List.of(new Runner()),
                 Resources.NONE,
                 new AgentEnvironment(
-                        time.host(), time, "", task -> new OverlayAttachments(new OneNetwork(), task), _ -> {}));
+                        time.host(), time, "", task -> new OverlayAttachments(new OneNetwork(), task), _ -> {}, true));
         await(() -> swarm.read(state -> !state.capacities().isEmpty()));
     }
 
@@ -406,7 +406,8 @@ class TaskAgentTest {
         agent.close();
 
         List<String> log = new CopyOnWriteArrayList<>();
-        agent = new TaskAgent(swarm.leader, swarm.host, List.of(), Resources.NONE, new OneNetwork(), log::add);
+        agent = new TaskAgent(
+                swarm.leader, swarm.host, List.of(), Resources.NONE, "", true, new OneNetwork(), log::add);
 
         await(log::toString, () -> !log.isEmpty());
         assertThat(log.getFirst()).contains("service web may still be running unsupervised", "of kind program");
