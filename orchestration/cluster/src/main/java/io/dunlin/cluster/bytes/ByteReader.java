@@ -128,7 +128,6 @@ public final class ByteReader {
         return Collections.unmodifiableSortedMap(stringMap);
     }
 
-    /** Returns whether all input has been read. */
     public boolean isAtEnd() {
         return !bytes.hasRemaining();
     }

@@ -111,12 +111,10 @@ public final class Credentials {
         return roots;
     }
 
-    /** Returns whether the node trusts this root CA. */
     public boolean trusts(RootCa root) {
         return roots.contains(root.certificate());
     }
 
-    /** Returns whether this root CA issued the node's certificate. */
     public boolean isSignedBy(RootCa root) {
         return Certificates.isSignedBy(certificate, root.certificate());
     }

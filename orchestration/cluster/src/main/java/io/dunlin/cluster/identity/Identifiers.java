@@ -12,7 +12,6 @@ public final class Identifiers {
 
     private Identifiers() {}
 
-    /** Returns a new random ID. */
     public static String next(RandomGenerator random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);

@@ -21,7 +21,6 @@ public final class Keys {
 
     private Keys() {}
 
-    /** Generates a key pair. */
     public static KeyPair generate(SecureRandom random) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);

@@ -43,7 +43,6 @@ public final class RootCa {
 
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
-    /** The default validity period of a node certificate. */
     public static final Duration DEFAULT_NODE_VALIDITY = Duration.ofDays(90);
 
     private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
@@ -113,7 +112,6 @@ public final class RootCa {
                 + (successor.isPresent() ? successor.get().toPem() : "");
     }
 
-    /** Returns the public certificate in PEM format. */
     public String certificatePem() {
         return certificatePem;
     }

@@ -81,7 +81,6 @@ public final class AddressBook {
         return Optional.ofNullable(entries.get(node)).map(Entry::address);
     }
 
-    /** Returns the addresses of all managers. */
     public synchronized List<InetSocketAddress> all() {
         return entries.values().stream().map(Entry::address).toList();
     }

@@ -38,7 +38,6 @@ public interface ClusterMember {
      */
     void addListener(Consumer<Assignments> listener);
 
-    /** Removes a listener. */
     void removeListener(Consumer<Assignments> listener);
 
     /**
@@ -76,7 +75,6 @@ public interface ClusterMember {
      */
     void setQueryHandler(UnaryOperator<byte[]> handler);
 
-    /** Returns the addresses of the managers. */
     List<InetSocketAddress> managers();
 
     /** Returns the addresses besides the managers' own at which this node can reach the swarm. They are unresolved. */

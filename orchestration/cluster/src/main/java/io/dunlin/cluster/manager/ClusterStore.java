@@ -58,7 +58,6 @@ public interface ClusterStore {
         return outcome;
     }
 
-    /** Returns the listeners of this manager's replica. */
     StateListeners stateListeners();
 
     /** Returns the node ID of the current Raft leader, or empty if this manager knows of none. */

@@ -39,7 +39,6 @@ public record Host(
         return new Host(clock, nanoClock, pause, random, tunnels, other);
     }
 
-    /** Blocks the calling thread for a duration. */
     @FunctionalInterface
     public interface Sleeper {
         void sleep(Duration time) throws InterruptedException;

@@ -135,12 +135,10 @@ public final class JoinClient {
             return admission.managerData().isPresent();
         }
 
-        /** Adds the managers' addresses to an address book. */
         void addManagersTo(AddressBook book) {
             book.merge(new ByteReader(admission.managers()));
         }
 
-        /** Starts this node's manager. */
         public Manager startManager(Manager.Setup setup) throws IOException {
             addManagersTo(setup.book());
             Admission.ManagerData data =

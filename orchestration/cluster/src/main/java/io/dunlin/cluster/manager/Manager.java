@@ -243,7 +243,6 @@ public final class Manager implements ClusterStore, Closeable {
         }
     }
 
-    /** Takes a backup of the whole swarm. */
     public Backup backup() throws IOException {
         String pem;
         try {
@@ -272,7 +271,6 @@ public final class Manager implements ClusterStore, Closeable {
         }
     }
 
-    /** Restarts a manager from its files. */
     public static Manager resume(Setup setup) throws IOException {
         var files = new DiskFiles(setup.directory());
         RaftIdentity raftIdentity = Consensus.identity(files)
@@ -343,7 +341,6 @@ public final class Manager implements ClusterStore, Closeable {
         return secrets.hasContent(entry, content);
     }
 
-    /** Returns the Raft voters, and which of them are unreachable. */
     public Quorum quorum() {
         return consensus.quorum();
     }
@@ -366,7 +363,6 @@ public final class Manager implements ClusterStore, Closeable {
         return consensus.stoppedBy().isPresent();
     }
 
-    /** Returns the address on which this manager listens. */
     public InetSocketAddress address() {
         return server.address();
     }
@@ -376,7 +372,6 @@ public final class Manager implements ClusterStore, Closeable {
         return identity.credentials();
     }
 
-    /** Returns the current join token for a role. */
     public JoinToken token(Role role) throws IOException {
         int rotations = read(state -> state.tokenRotations(role));
         try {

@@ -53,7 +53,6 @@ final class ManagerCredentials {
         store();
     }
 
-    /** Reads the credentials from the manager's files. */
     static Credentials read(ManagerFiles files) throws IOException {
         byte[] pem = files.read(FILE).orElseThrow(() -> new IOException(FILE + " is missing"));
         return Credentials.read(new String(pem, StandardCharsets.US_ASCII));

@@ -16,11 +16,7 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private final int speed;
     private volatile Runnable afterTask = () -> {};
 
-    /**
-     * Creates the thread.
-     *
-     * @param speed the number of seconds that the manager's clock advances per real second
-     */
+    /** @param speed the number of seconds that the manager's clock advances per real second */
     ManagerThread(String name, int speed) {
         this.speed = speed;
         this.thread = Executors.newSingleThreadScheduledExecutor(task ->

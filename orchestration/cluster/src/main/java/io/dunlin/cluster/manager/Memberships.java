@@ -244,7 +244,6 @@ public final class Memberships {
         });
     }
 
-    /** Starts a manager. */
     private interface Start {
         Manager start(Manager.Setup setup) throws IOException;
     }

@@ -48,11 +48,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     private final Supplier<Optional<byte[]>> endorsement;
     private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the transport.
-     *
-     * @param endorsement supplies this manager's {@link ManagerCredentials#endorsement}
-     */
+    /** @param endorsement supplies this manager's {@link ManagerCredentials#endorsement} */
     PeerLinks(AddressBook managers, RpcClient rpc, Host host, Supplier<Optional<byte[]>> endorsement) {
         this.endorsement = endorsement;
         this.managers = managers;

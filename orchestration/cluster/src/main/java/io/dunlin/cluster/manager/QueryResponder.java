@@ -20,7 +20,6 @@ final class QueryResponder {
     private final Set<Long> inProgress = ConcurrentHashMap.newKeySet();
     private volatile UnaryOperator<byte[]> handler = _ -> new byte[0];
 
-    /** Sends a reply to the managers. */
     interface Replies {
         void send(byte[] reply) throws IOException;
     }

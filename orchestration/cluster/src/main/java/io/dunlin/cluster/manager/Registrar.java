@@ -107,7 +107,6 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
         return store.change(command);
     }
 
-    /** Returns the role that a join token grants. */
     Role roleOf(String token) throws IOException {
         try {
             return grant(parse(token), true).role();

@@ -51,7 +51,6 @@ final class RootCaStore {
         return new RootCaStore(files, first);
     }
 
-    /** Loads the root CAs from a manager's files. */
     static RootCaStore read(ManagerFiles files) throws IOException {
         byte[] bytes = files.read(FILE).orElseThrow(() -> new IOException(FILE + " is missing"));
         return new RootCaStore(files, RootCa.read(new String(bytes, StandardCharsets.US_ASCII)));
@@ -173,7 +172,6 @@ final class RootCaStore {
         return nodeKeys;
     }
 
-    /** Returns the validity period of new certificates. */
     synchronized Duration certificateValidity() {
         return certificateValidity;
     }

@@ -34,7 +34,6 @@ public final class Wakeup {
         wake();
     }
 
-    /** Throws if this object has been closed. */
     public synchronized void requireOpen() throws InterruptedException {
         if (isClosed) {
             throw new InterruptedException("closed");

@@ -64,7 +64,6 @@ public final class Consensus {
             ManagerFiles files,
             BiConsumer<ClusterState, Predicate<String>> changed) {}
 
-    /** Sends Raft messages to other managers. */
     @FunctionalInterface
     public interface Sender {
         void send(Peer to, byte[] message);

@@ -44,8 +44,6 @@ final class ManagerStore implements RaftStore {
     private @Nullable Throwable failure;
 
     /**
-     * Creates the store.
-     *
      * @param retainedBytes how many bytes of already snapshotted log entries are kept in memory, so that a slightly
      *     lagging follower can catch up without a snapshot transfer
      */

@@ -39,11 +39,7 @@ final class Supervisor {
     private Duration delay = FIRST_DELAY;
     private boolean isClosed;
 
-    /**
-     * Creates the supervisor and its initial Raft member.
-     *
-     * @throws CorruptLogException if the files have lost data
-     */
+    /** @throws CorruptLogException if the files have lost data */
     Supervisor(
             RaftIdentity identity,
             Consensus.Environment environment,

@@ -56,11 +56,7 @@ final class Quotas {
         }
     }
 
-    /**
-     * Creates the quotas.
-     *
-     * @param timeout how long a request waits for memory quota to become available
-     */
+    /** @param timeout how long a request waits for memory quota to become available */
     Quotas(Duration timeout) {
         this.timeout = timeout;
     }

@@ -127,7 +127,6 @@ public final class RpcServer implements Closeable {
         return rpcServer;
     }
 
-    /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }

@@ -153,12 +153,10 @@ public final class ClusterState {
         return data.pools.config();
     }
 
-    /** Returns the utilization of the address pools. */
     public List<Usage> usage() {
         return data.pools.usage();
     }
 
-    /** Returns the utilization of a network's subnets. */
     public List<Usage> usage(NetworkEntry network) {
         return network.subnets().stream()
                 .flatMap(plan -> data.pools.usage(plan.subnet()).stream())
@@ -170,7 +168,6 @@ public final class ClusterState {
         return data.nodes.all();
     }
 
-    /** Finds a node by its ID. */
     public Optional<NodeEntry> node(String id) {
         return data.nodes.find(id);
     }
@@ -275,7 +272,6 @@ public final class ClusterState {
         return data.outcomes.hasApplied(node, number);
     }
 
-    /** Returns the validity period of node certificates. */
     public Duration certificateValidity() {
         return Duration.ofSeconds(data.trust.validitySeconds());
     }
@@ -331,7 +327,6 @@ public final class ClusterState {
         return data.services.all();
     }
 
-    /** Finds a service by its ID. */
     public Optional<ServiceEntry> service(String id) {
         return data.services.find(id);
     }

@@ -95,7 +95,6 @@ public record NetworkEntry(
                                         && other.subnet().overlaps(own.subnet())));
     }
 
-    /** Returns a copy with the given VNI and subnets. */
     public NetworkEntry withAllocation(int otherVni, List<AddressPlan> otherSubnets) {
         return new NetworkEntry(
                 id,

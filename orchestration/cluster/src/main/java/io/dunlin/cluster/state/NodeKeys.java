@@ -59,7 +59,6 @@ public final class NodeKeys {
                 || node.level() < ClusterState.NODE_KEYS_LEVEL && !byNode.containsKey(node.id());
     }
 
-    /** Returns the number of recorded keys. */
     public int size() {
         return byNode.values().stream().mapToInt(List::size).sum();
     }

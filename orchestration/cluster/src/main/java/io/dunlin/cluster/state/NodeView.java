@@ -60,7 +60,6 @@ public record NodeView(
         finishedTasks = List.copyOf(finishedTasks);
     }
 
-    /** Returns a copy with other services. */
     public NodeView withServices(List<ServiceEntry> others) {
         return with(others, tasks, isExtended, finishedTasks, requiresVerified, scope);
     }

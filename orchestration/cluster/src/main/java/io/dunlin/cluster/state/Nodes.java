@@ -55,7 +55,6 @@ final class Nodes {
         return removed.containsKey(id);
     }
 
-    /** Returns the number of nodes removed so far. */
     int removals() {
         return removed.size();
     }

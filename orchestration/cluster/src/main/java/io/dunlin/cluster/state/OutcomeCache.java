@@ -59,7 +59,6 @@ final class OutcomeCache {
         return client != null && !client.open.tailMap(number).isEmpty();
     }
 
-    /** Discards the cached request outcomes of a removed node. */
     void removeNode(String client) {
         clients.remove(client);
     }

@@ -21,7 +21,6 @@ final class PublishedPorts {
      */
     private static final int MAX_PORTS = 1000;
 
-    /** A protocol and a published port number. */
     private record Port(PublishedPort.Protocol protocol, int number) {
         static Port of(PublishedPort port) {
             return new Port(port.protocol(), port.published());

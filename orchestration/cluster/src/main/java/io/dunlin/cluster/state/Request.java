@@ -16,7 +16,6 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
  *     clock
  */
 public record Request(String sender, long number, long answeredBelow, long nowMillis, Command command) {
-    /** Returns a copy with a different timestamp. */
     public Request at(long otherMillis) {
         return new Request(sender, number, answeredBelow, otherMillis, command);
     }

@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * @param sinceMillis when the secret was created, in milliseconds since the epoch
  */
 public record SecretEntry(String id, String name, String sealed, long sinceMillis, SortedMap<String, String> labels) {
-    /** The prefix of a config's name. */
     public static final String CONFIG_PREFIX = "config:";
 
     /** The prefix of the name of registry credentials, which are removed automatically once nothing refers to them. */

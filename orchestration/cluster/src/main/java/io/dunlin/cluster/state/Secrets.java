@@ -40,7 +40,6 @@ public final class Secrets {
         return List.copyOf(byName.values());
     }
 
-    /** Finds a secret by its name. */
     public Optional<SecretEntry> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }

@@ -115,7 +115,6 @@ public record ServiceEntry(
         return new ServiceEntry(id, network, name, other, List.of(), ports, settings, aliases, bare);
     }
 
-    /** Returns a copy whose settings are replaced by the given ones. */
     public ServiceEntry settings(SortedMap<String, String> otherSettings) {
         return new ServiceEntry(id, network, name, hasVip, vips, ports, otherSettings, aliases, others);
     }

@@ -64,7 +64,6 @@ final class TrustState {
         return List.copyOf(uncertified);
     }
 
-    /** Returns the validity period of node certificates, in seconds. */
     long validitySeconds() {
         return validitySeconds;
     }

@@ -16,7 +16,6 @@ public final class Credentials {
         this.membership = membership;
     }
 
-    /** Returns the join token for the given role. */
     public String joinToken(SwarmRole role) throws IOException {
         return membership.requireManager().token(Role.valueOf(role.name())).format();
     }
@@ -34,7 +33,6 @@ public final class Credentials {
         return membership.requireManager().read(ClusterState::roots);
     }
 
-    /** Starts a rotation of the root CA. */
     public void rotateRoot() throws IOException {
         membership.requireManager().rotateRootCa();
     }

@@ -32,7 +32,6 @@ public final class EmbeddedNode implements Closeable {
     /** The resources to close, most recently started first. Guarded by {@code this}. */
     private final Deque<Closeable> resources = new ArrayDeque<>();
 
-    /** Creates and starts the swarm agent of a node. */
     public interface AgentFactory {
         SwarmAgent start(OverlayNode node, NetworkReconciler reconciler, SwarmAgent.Settings settings);
     }

@@ -269,7 +269,6 @@ public final class SwarmMembership implements Closeable {
         return new SwarmAgent(membership, host, node, reconciler, agent);
     }
 
-    /** Returns the node's membership status. */
     public MemberStatus status() {
         NodeView view = view();
         List<HostPort> managers = membership.managers().stream()

@@ -51,7 +51,6 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
     /** How often a creation checks for a removed network that has its subnet. Tasks usually stop within 10 seconds. */
     private static final int MAX_RELEASE_CHECKS = 300;
 
-    /** An immutable snapshot of a network. */
     private record NetworkSnapshot(
             String id,
             String name,

@@ -32,7 +32,6 @@ import java.util.function.Predicate;
 record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** An immutable snapshot of a node. */
     private record NodeSnapshot(
             String id,
             String name,

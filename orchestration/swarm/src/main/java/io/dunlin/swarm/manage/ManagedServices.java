@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
 record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries summaries, ParsedServices cache) {
     private static final Replicas NO_REPLICAS = Replicas.of(0);
 
-    /** An immutable snapshot of a service. */
     private record ServiceSnapshot(
             String id,
             String network,

@@ -33,7 +33,6 @@ record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedService
     private static final Comparator<TaskEntry> BY_SLOT =
             Comparator.comparingInt(TaskEntry::slot).thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder());
 
-    /** An immutable snapshot of a task. */
     private record TaskSnapshot(
             String id,
             String name,

@@ -66,7 +66,6 @@ final class NodeGrants {
                 && source.grants().equals(earlier.source.grants());
     }
 
-    /** Returns the aliases of the node's tasks. */
     Set<Alias> aliases(Vni network) {
         return tasksByName.values().stream()
                 .flatMap(task -> task.aliases().stream().map(alias -> new Alias(network, task.name(), alias)))

@@ -65,7 +65,6 @@ public record ServicePorts(Set<Integer> tcp, Set<Integer> udp, Optional<HealthCh
         return Stream.concat(targets.values().stream(), published).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Finds the ports on which a task listens. */
     public Scan scan(RunningTask task) {
         if (task.listens(tcp)) {
             return new Scan(true, List.of());

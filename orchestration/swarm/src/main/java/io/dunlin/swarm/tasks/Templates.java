@@ -35,10 +35,8 @@ public final class Templates {
     private final Map<String, String> fields;
     private final Function<String, Optional<String>> labels;
 
-    /** The service whose task is expanded. */
     record Service(String id, String name, Map<String, String> labels) {}
 
-    /** The node that runs the task. */
     record Node(String id, String hostname, String os, String architecture) {}
 
     /** The task that is expanded. Its slot is 0 in a global service. */

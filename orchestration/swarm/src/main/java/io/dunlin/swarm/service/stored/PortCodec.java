@@ -35,7 +35,6 @@ public final class PortCodec {
 
     private PortCodec() {}
 
-    /** Returns a copy of the service with its published ports replaced. */
     public static ServiceEntry set(ServiceEntry service, List<PublishedPort> ports) {
         SortedMap<String, String> settings = new TreeMap<>(service.settings());
         if (ports.stream().allMatch(port -> port.address() == null)) {
@@ -66,7 +65,6 @@ public final class PortCodec {
         return new io.dunlin.cluster.state.PublishedPort(protocol, port.published(), port.target(), port.isOnHost());
     }
 
-    /** Returns the published ports of a service. */
     public static List<PublishedPort> of(ServiceEntry service) {
         String[] addresses = service.settings().getOrDefault(ADDRESSES, "").split(",", -1);
         String[] options = service.settings().getOrDefault(OPTIONS, "").split(";", -1);

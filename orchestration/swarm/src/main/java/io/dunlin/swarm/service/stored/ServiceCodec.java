@@ -65,7 +65,6 @@ public final class ServiceCodec {
         return withSpec(entry, spec);
     }
 
-    /** Returns a copy of a service with the specification replaced. */
     public static ServiceEntry withSpec(ServiceEntry service, ServiceSpec spec) {
         var after = new TreeMap<>(service.settings());
         after.put(SPEC, JSON.valueToTree(ServiceJson.of(spec)).toString());

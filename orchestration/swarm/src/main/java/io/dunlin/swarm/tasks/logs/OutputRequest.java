@@ -32,7 +32,6 @@ public record OutputRequest(String task, String position, int lines, int mostByt
         }
     }
 
-    /** Parses the node's response. */
     public static TaskOutput response(byte[] bytes) throws IOException {
         return bytes.length == 0 ? TaskOutput.NOTHING : JSON.readValue(bytes, TaskOutput.class);
     }

@@ -35,11 +35,7 @@ final class RestartPolicy {
     private long restarts;
     private Duration backoff = INITIAL_BACKOFF;
 
-    /**
-     * Creates the policy of one task.
-     *
-     * @param now the current time on the monotonic clock, in nanoseconds
-     */
+    /** @param now the current time on the monotonic clock, in nanoseconds */
     RestartPolicy(Assignment task, long now) {
         TaskSpec spec = task.spec();
         this.condition =

@@ -15,12 +15,10 @@ sealed interface RunResult {
     /** The task has failed without an exit code: it is unhealthy, or has disappeared. */
     record Failed(String reason) implements RunResult {}
 
-    /** The task could not be started. */
     record NotStarted(String reason) implements RunResult {}
 
     /** The node cannot start or find the task at the moment, which does not count as a failure of the task. */
     record Postponed(String reason) implements RunResult {}
 
-    /** The task was asked to stop. */
     record Stopped() implements RunResult {}
 }

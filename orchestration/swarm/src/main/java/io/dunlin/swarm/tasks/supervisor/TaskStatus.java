@@ -33,11 +33,7 @@ final class TaskStatus {
 
     private record Checks(String container, TaskHealth health) {}
 
-    /**
-     * Creates the status of a task.
-     *
-     * @param failures the number of failures that the managers already know of
-     */
+    /** @param failures the number of failures that the managers already know of */
     TaskStatus(String task, int failures, TaskReports reports) {
         this.task = task;
         this.failures = failures;
@@ -91,7 +87,6 @@ final class TaskStatus {
         resend();
     }
 
-    /** Sends the last report again. */
     synchronized void resend() {
         if (last.phase() != TaskPhase.ASSIGNED) {
             reports.report(task, last.phase(), last.text(), last.details());
