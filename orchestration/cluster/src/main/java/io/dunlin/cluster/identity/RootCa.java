@@ -1,5 +1,6 @@
 package io.dunlin.cluster.identity;
 
+import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -43,7 +43,6 @@ public final class RootCa {
 
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
-    /** The default validity period of a node certificate. */
     public static final Duration DEFAULT_NODE_VALIDITY = Duration.ofDays(90);
 
     private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
@@ -113,7 +112,6 @@ public final class RootCa {
                 + (successor.isPresent() ? successor.get().toPem() : "");
     }
 
-    /** Returns the public certificate in PEM format. */
     public String certificatePem() {
         return certificatePem;
     }
@@ -196,8 +194,8 @@ public final class RootCa {
         return node(keyOf(request));
     }
 
-    static String node(PublicKey key) throws GeneralSecurityException {
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+    static String node(PublicKey key) {
+        byte[] digest = Sha256.of(key.getEncoded());
         return Identifiers.toBase36(Arrays.copyOf(digest, SECRET_BYTES), JoinToken.SECRET_DIGITS);
     }
 
@@ -248,8 +246,7 @@ public final class RootCa {
 
     /** Returns the digest of a root CA certificate, in the form used in join tokens. */
     static String digest(X509Certificate root) throws GeneralSecurityException {
-        return Identifiers.toBase36(
-                MessageDigest.getInstance("SHA-256").digest(root.getEncoded()), JoinToken.DIGEST_DIGITS);
+        return Identifiers.toBase36(Sha256.of(root.getEncoded()), JoinToken.DIGEST_DIGITS);
     }
 
     /**
