@@ -5,6 +5,7 @@ import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
+import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.nat.PathStatuses;
 import io.dunlin.node.nat.PeerStatuses;
@@ -74,6 +75,14 @@ public interface NodeView {
     // Paths and keys.
 
     PathStatuses paths();
+
+    default Optional<PathStatus> path(String node) {
+        return paths().find(node);
+    }
+
+    default Optional<PathStatus> ping(String node, Duration timeout) throws InterruptedException {
+        return paths().ping(node, timeout);
+    }
 
     /** Returns the UDP port of this node's data path. */
     int dataPathPort();

@@ -43,9 +43,9 @@ record PathCheck(@Nullable PathStatus path, boolean isAnswered, int sent, int ar
             PathStatus path = null;
             int size = 0;
             for (int round = 0; round < ROUNDS; round++) {
-                path = node.paths().find(peer).orElse(null);
+                path = node.path(peer).orElse(null);
                 if (path == null || path.kind() != PathStatus.Kind.DIRECT) {
-                    Optional<PathStatus> answered = node.paths().ping(peer, ROUND.multipliedBy(ROUNDS - round));
+                    Optional<PathStatus> answered = node.ping(peer, ROUND.multipliedBy(ROUNDS - round));
                     return new PathCheck(answered.orElse(path), answered.isPresent(), 0, 0);
                 }
                 size = Math.min(Math.min(maxPacket, MAX_PROBE), node.paths().pathMtu(peer));
