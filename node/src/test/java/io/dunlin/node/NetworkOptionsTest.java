@@ -69,7 +69,7 @@ class NetworkOptionsTest {
     void theCopyThatAnOlderNodeAnnouncesWithoutTheFlagLoses() {
         List<Cidr> subnets = List.of(Cidr.parse("10.0.0.0/24"));
         var original = new NetworkRecord(new Vni(7), subnets, false, false, true, "n1", 1_000);
-        var copy = new NetworkRecord(new Vni(7), subnets, false, false, "n1", 1_000);
+        var copy = new NetworkRecord(new Vni(7), subnets, false, false, false, "n1", 1_000);
 
         assertThat(original.encode().array()).startsWith(1, 4);
         assertThat(NetworkRecord.decode(original.encode())).contains(original);

@@ -231,7 +231,7 @@ class NetworkPoliciesTest {
             assertThat(policyProblems(node)).isEmpty();
 
             var attached =
-                    new NetworkRecord(network.vni(), NETWORK.subnets(), false, false, "n1", Long.MAX_VALUE >> 16);
+                    new NetworkRecord(network.vni(), NETWORK.subnets(), false, false, false, "n1", Long.MAX_VALUE >> 16);
             old.tables()
                     .table(NetworkRecord.TABLE)
                     .put("backend", attached.encode())

@@ -38,7 +38,7 @@ record GossipUpdates(
                     GossipedPeers known = peers; // The checker cannot see that the callback runs at once.
                     groups.publish(known::vtepOf);
                     networks.all().forEach(network -> network.services().adoptOlderDefinitions());
-                    peers.logMembershipChanges();
+                    peers.membershipLog().flush();
                 }
             }
         }

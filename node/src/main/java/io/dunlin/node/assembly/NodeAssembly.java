@@ -188,20 +188,12 @@ public final class NodeAssembly {
             var flowTable = new FlowTable(config.maxFlows(), entropy);
             this.clients = new ExternalClients(entropy.nextLong());
             this.guards = new Guards(identities, entropy.nextLong());
+            var recent = new RecentFlows();
             var shared = new ServiceFlows(
-                    flowTable, services.table(), services.served(), clients, services.isolation(), guards);
+                    flowTable, services.table(), services.served(), clients, services.isolation(), guards, recent);
 
             // The packet path and the edge.
-            var prober = new PathProber(
-                    name,
-                    env.dataPath(),
-                    config.port(),
-                    this::dataPathPort,
-                    standIns,
-                    entropy,
-                    nanoClock,
-                    env.wallClock(),
-                    errors);
+            var prober = new PathProber(env, this::dataPathPort, standIns);
             shutdown.add(Component.PROBES, prober::stop);
             PortPolicy policy = config.gossip() == null ? PortPolicy.FIXED : options.ports();
             var search = PortSearch.dataPath(name, policy, config.port(), NodeConfig.VXLAN_PORT);
@@ -218,7 +210,7 @@ public final class NodeAssembly {
             var gateway = new NodeGateway(
                     gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
             this.gateway = gateway;
-            this.hostLoops = new HostLoops(name, dataPaths, nanoClock, errors);
+            this.hostLoops = new HostLoops(env, dataPaths);
             shutdown.add(Component.HOST_SOCKETS, hostLoops::close);
             this.encryption = new NodeEncryption(env, lock, shutdown, dataPaths, this::hasEncryptedNetwork);
             this.warmUp = new NodeWarmUp(env, shutdown, dataPaths, hostLoops, guards, encryption);
@@ -232,7 +224,6 @@ public final class NodeAssembly {
             this.sockets = new NodeSockets(name, hosts, options.drainTimeout());
             var health = new HealthChecks(lock, HealthChecks.scheduler(name), HealthChecks.probeExecutor(), errors);
             shutdown.add(Component.HEALTH, health::stop);
-            RecentFlows recent = dataPaths.recentFlows();
             var registry = new NetworkRegistry(
                     peers, identityUpdates, services, names, gateway, multicast, routes, captures, recent, callers);
             this.networks = new NodeNetworks(

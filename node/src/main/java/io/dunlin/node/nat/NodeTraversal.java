@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * describes the flow. Without a gossip key there is no agent, and the node only finds out whether it can be dialed.
  * Thread-safe; gossip may call it before {@link #onGossipStarted}.
  */
-public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener {
+public final class NodeTraversal implements PathAgent.Node {
     private static final PrintableLog LOG = PrintableLog.of(NodeTraversal.class);
 
     private final NodeEnvironment env;
@@ -116,15 +116,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
     public RoutingOptions start(GossipConfig gossip) {
         RelayOptions relay = options.relay();
         if (gossip.keyRing() != null && env.platform().hasLinks()) {
-            var created = new PathAgent(
-                    env.name(),
-                    new PathAgent.Underlay(env.dataPath(), env.reachedAt(), env.underlayMtu()),
-                    this,
-                    dataPaths,
-                    env.entropy(),
-                    env.nanoClock(),
-                    env.wallClock(),
-                    env.errors());
+            var created = new PathAgent(env, membership, this, dataPaths);
             agent = created;
             synchronized (lock) {
                 vteps.enablePaths(() -> isOutboundOnly);
@@ -344,8 +336,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
         }
     }
 
-    @Override
-    public synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
+    synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
         if (check.state() == io.dunlin.gossip.routing.Reachability.State.OUTBOUND_ONLY) {
             becomeOutboundOnly(check.reason());
         }
@@ -368,8 +359,8 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
         LOG.info("node {}: joining as an outbound-only node, because {}", env.name(), reason);
     }
 
-    @Override
-    public void onLinksChanged() {
+    /** Called when a link has opened or closed, or the home nodes of any member have changed. Must not block. */
+    void onLinksChanged() {
         membership.keys().ifPresent(ClusterKeys::onNodesChanged);
         reportHomeLinks(false);
         if (isOutboundOnly) {
@@ -393,14 +384,6 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
     }
 
     @Override
-    public void onDialBack(byte[] token) {
-        Routing current = routing;
-        if (current != null) {
-            current.dialBackReceived(token);
-        }
-    }
-
-    @Override
     public @Nullable Routing routing() {
         return routing;
     }
@@ -408,16 +391,6 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
     @Override
     public boolean isOutboundOnly() {
         return isOutboundOnly;
-    }
-
-    @Override
-    public boolean isAlive(String name) {
-        return membership.isAlive(name);
-    }
-
-    @Override
-    public boolean isExcluded(String name) {
-        return membership.isExcluded(name);
     }
 
     @Override
@@ -445,12 +418,7 @@ public final class NodeTraversal implements PathAgent.Node, RoutingHost.Listener
     }
 
     @Override
-    public void onKeyRenewed() {
-        announce();
-    }
-
-    @Override
-    public void onNatChanged() {
+    public void onRecordChanged() {
         announce();
     }
 

@@ -7,7 +7,6 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.GenerationWatch;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.background.Agent;
-import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.nat.traversal.NatReport;
 import io.dunlin.node.nat.traversal.PathFinder;
 import io.dunlin.node.nat.traversal.Peer;
@@ -16,6 +15,8 @@ import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.node.packet.routes.RelayTarget;
 import io.dunlin.node.packet.workers.DataPaths;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.AnnouncedPeer;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
@@ -28,8 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,12 +62,6 @@ public final class PathAgent {
 
         boolean isOutboundOnly();
 
-        /** Returns whether gossip considers a member alive and does not suspect it. */
-        boolean isAlive(String name);
-
-        /** Returns whether the managers have removed a node or do not know it. It then gets no path and no relay. */
-        boolean isExcluded(String name);
-
         /** Returns whether an address is in a subnet of one of the node's overlay networks. */
         boolean isOverlay(IpAddress address);
 
@@ -81,29 +74,17 @@ public final class PathAgent {
         /** Reports that the host has a new address, so that its connections are stale. */
         void onRoamed();
 
-        /** Reports that the {@linkplain PathAgent#publicKey public key} has changed, and must be announced. */
-        void onKeyRenewed();
-
-        /** Reports that the result of {@link PathAgent#nat} has changed. */
-        void onNatChanged();
+        /** Reports that the {@link PathAgent#publicKey} or the result of {@link PathAgent#nat} has changed. */
+        void onRecordChanged();
     }
-
-    /**
-     * The node's own part of the underlay.
-     *
-     * @param address the configured data-path address
-     * @param advertised the address at which other nodes reach the node, unless it is outbound-only
-     */
-    public record Underlay(IpAddress address, IpAddress advertised, int mtu) {}
 
     private record Frame(NextHop from, long viaRelay, Bytes bytes) {}
 
     private final String name;
-    private final Underlay underlay;
+    private final NodeEnvironment env;
+    private final NodeMembership membership;
     private final Node node;
     private final DataPaths dataPaths;
-    private final LongSupplier nanoClock;
-    private final LongSupplier wallClock;
     private final Agent<Frame> agent;
     private final AtomicLong changes = new AtomicLong();
 
@@ -131,35 +112,22 @@ public final class PathAgent {
     private volatile Map<String, PathSnapshot> paths = Map.of();
     private volatile NatReport nat = new NatReport(NatReport.Type.UNKNOWN, List.of());
 
-    /**
-     * Creates an agent, whose thread starts with {@link #start}.
-     *
-     * @param random an unpredictable random source
-     */
-    public PathAgent(
-            String name,
-            Underlay underlay,
-            Node node,
-            DataPaths dataPaths,
-            RandomGenerator random,
-            LongSupplier nanoClock,
-            LongSupplier wallClock,
-            ErrorLog errors) {
-        this.name = name;
-        this.underlay = underlay;
+    /** Creates an agent, whose thread starts with {@link #start}. */
+    PathAgent(NodeEnvironment env, NodeMembership membership, Node node, DataPaths dataPaths) {
+        this.name = env.name();
+        this.env = env;
+        this.membership = membership;
         this.node = node;
         this.dataPaths = dataPaths;
-        this.nanoClock = nanoClock;
-        this.wallClock = wallClock;
-        this.finder = new PathFinder(name, random, new Effects(), nanoClock.getAsLong());
+        this.finder = new PathFinder(name, env.entropy(), new Effects(), now());
         this.publicKey = finder.publicKey();
-        this.readNanos = nanoClock.getAsLong();
+        this.readNanos = now();
         this.silentPaths = new SilentPaths(
                 (peer, timeout, result) -> finder.ping(peer, timeout, path -> result.accept(path.isPresent()), now()),
-                nanoClock);
-        this.sockets = new PathSockets(name, underlay.address(), dataPaths, node::isOverlay);
-        this.agent =
-                new Agent<>("paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, errors);
+                env.nanoClock());
+        this.sockets = new PathSockets(name, env.dataPath(), dataPaths, node::isOverlay);
+        this.agent = new Agent<>(
+                "paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, env.errors());
     }
 
     /** Starts the thread, in the network namespace of the caller. */
@@ -181,12 +149,12 @@ public final class PathAgent {
     private void renewKeyNow() {
         finder.renewKey(now());
         publicKey = finder.publicKey();
-        node.onKeyRenewed();
+        node.onRecordChanged();
     }
 
     /** Runs before anything that encrypts a frame, because key rotation notices a restore only later, on its own thread. */
     private void detectRestore() {
-        if (restores.isSetBack(now(), wallClock.getAsLong(), 0)) {
+        if (restores.isSetBack(now(), env.wallClock().getAsLong(), 0)) {
             renewKeyNow();
         }
     }
@@ -276,7 +244,7 @@ public final class PathAgent {
     }
 
     private long now() {
-        return nanoClock.getAsLong();
+        return env.nanoClock().getAsLong();
     }
 
     private void receive(Frame frame) {
@@ -370,7 +338,7 @@ public final class PathAgent {
             NatReport before = nat;
             nat = finder.nat();
             if (!nat.equals(before)) {
-                node.onNatChanged();
+                node.onRecordChanged();
             }
         }
         wakeAt(deadline);
@@ -381,11 +349,12 @@ public final class PathAgent {
         if (!hasListed && needsOtherAddresses()) {
             updateSockets();
         }
-        List<NextHop.Udp> candidates = sockets.candidates(isOutboundOnly ? List.of() : List.of(underlay.advertised()));
-        finder.setSelf(new Self(isOutboundOnly, candidates, routing.homesOf(name), underlay.mtu()), now());
+        List<NextHop.Udp> candidates = sockets.candidates(isOutboundOnly ? List.of() : List.of(env.reachedAt()));
+        finder.setSelf(new Self(isOutboundOnly, candidates, routing.homesOf(name), env.underlayMtu()), now());
+        // A node that the managers have removed, or do not know, gets no path and no relay.
         finder.setPeers(
                 peers.stream()
-                        .filter(peer -> !node.isExcluded(peer.name()))
+                        .filter(peer -> !membership.isExcluded(peer.name()))
                         .map(peer -> describe(peer, routing))
                         .toList(),
                 now());
@@ -403,7 +372,7 @@ public final class PathAgent {
                 peer.paths().isOutboundOnly(),
                 routing.homesOf(peer.name()),
                 peer.paths().relays(),
-                !peer.hasFailed() && node.isAlive(peer.name()),
+                !peer.hasFailed() && membership.isAlive(peer.name()),
                 peer.paths().mtu());
     }
 

@@ -20,21 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Connects gossip's links and dial-back check to the data path and to the {@link PathAgent}. It is called by the
  * threads of gossip, of the links and of the data path, and never blocks.
  */
-public final class RoutingHost implements Routing.Host, ControlListener {
-    /** The events that concern the rest of the node. No method may block. */
-    public interface Listener {
-        void onReachability(Reachability reachability);
-
-        /** Called when a link has opened or closed, or when the home nodes of any member have changed. */
-        void onLinksChanged();
-
-        void onDialBack(byte[] token);
-    }
-
+final class RoutingHost implements Routing.Host, ControlListener {
     private final IpAddress advertised;
     private final DataPaths dataPaths;
     private final @Nullable PathAgent agent;
-    private final Listener listener;
+    private final NodeTraversal traversal;
 
     /** The links that carry packets. Each has its peer's node ID, which is too expensive to compute per packet. */
     private final Map<Link, OpenLink> links = new ConcurrentHashMap<>();
@@ -57,11 +47,11 @@ public final class RoutingHost implements Routing.Host, ControlListener {
      * @param advertised the data-path address that the node advertises
      * @param agent the node's agent, or null in a cluster without a gossip key, which has only the dial-back check
      */
-    public RoutingHost(IpAddress advertised, DataPaths dataPaths, @Nullable PathAgent agent, Listener listener) {
+    RoutingHost(IpAddress advertised, DataPaths dataPaths, @Nullable PathAgent agent, NodeTraversal traversal) {
         this.advertised = advertised;
         this.dataPaths = dataPaths;
         this.agent = agent;
-        this.listener = listener;
+        this.traversal = traversal;
     }
 
     @Override
@@ -80,19 +70,22 @@ public final class RoutingHost implements Routing.Host, ControlListener {
 
     @Override
     public void dialBack(byte[] token) {
-        listener.onDialBack(token);
+        Routing routing = traversal.routing();
+        if (routing != null) {
+            routing.dialBackReceived(token);
+        }
     }
 
     @Override
     public void reachabilityChanged(Reachability reachability) {
-        listener.onReachability(reachability);
+        traversal.onReachability(reachability);
     }
 
     @Override
     public void homesChanged() {
         if (agent != null) {
             agent.refresh();
-            listener.onLinksChanged();
+            traversal.onLinksChanged();
         }
     }
 
@@ -108,7 +101,7 @@ public final class RoutingHost implements Routing.Host, ControlListener {
             links.put(link, open);
             dataPaths.paths().setLink(open.node(), open);
             agent.linkUp(link);
-            listener.onLinksChanged();
+            traversal.onLinksChanged();
         }
     }
 
@@ -118,7 +111,7 @@ public final class RoutingHost implements Routing.Host, ControlListener {
         if (agent != null && open != null) {
             dataPaths.paths().setLink(open.node(), null);
             agent.linkDown(link);
-            listener.onLinksChanged();
+            traversal.onLinksChanged();
         }
     }
 

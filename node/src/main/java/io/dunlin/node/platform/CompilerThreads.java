@@ -8,21 +8,12 @@ import java.nio.file.Path;
 /**
  * Detects whether the JVM's optimizing JIT compiler is busy, by reading Linux's /proc. The JVM itself reports only
  * completed compilations, not queued ones.
+ *
+ * @param tasks the directory that lists the process's threads, normally {@code /proc/self/task}
  */
-final class CompilerThreads {
+record CompilerThreads(Path tasks) {
     /** The name of the compiler's threads, truncated to 15 bytes as in proc(5). */
     private static final String OPTIMIZING = "C2 CompilerThre";
-
-    private final Path tasks;
-
-    /**
-     * Creates a monitor for the threads of a process.
-     *
-     * @param tasks the directory that lists the process's threads, normally {@code /proc/self/task}
-     */
-    CompilerThreads(Path tasks) {
-        this.tasks = tasks;
-    }
 
     /** Returns whether a compiler thread is running or runnable. Returns false if that cannot be determined. */
     boolean areBusy() {

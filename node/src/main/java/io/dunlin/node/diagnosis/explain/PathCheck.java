@@ -2,7 +2,7 @@ package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.PathStatus;
-import io.dunlin.node.nat.probes.PathProber;
+import io.dunlin.node.nat.probes.SizeSearch;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ record PathCheck(@Nullable PathStatus path, boolean isAnswered, int sent, int ar
                 var large = new Probe(size, node.paths().probe(peer, size));
                 probes.add(large);
                 if (answered(probes).findAny().isPresent()) {
-                    PathProber.commonMtusBelow(size)
+                    SizeSearch.commonMtusBelow(size)
                             .forEach(each ->
                                     probes.add(new Probe(each, node.paths().probe(peer, each))));
                 }

@@ -55,11 +55,6 @@ final class EgressPolicy {
         List<IpAddress> list() throws SocketException;
     }
 
-    /** Creates a policy that reads the host's IP addresses once and never refreshes them. */
-    EgressPolicy(GatewayRules rules) {
-        this(rules, () -> 0);
-    }
-
     /**
      * Creates a policy that periodically refreshes its list of the host's addresses.
      *

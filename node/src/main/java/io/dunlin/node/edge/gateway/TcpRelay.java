@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Proxies a workload's TCP connection to an external host. It first connects a kernel socket to the target, and only
  * then accepts the workload's connection in the user-space stack. Data, half-closes, resets and backpressure are
  * propagated in both directions. Confined to the {@link HostSockets} thread.
+ *
+ * <p>There is no idle timeout, because both connections use TCP keepalive.
  */
 final class TcpRelay implements EventLoop.Handler {
     /**
@@ -230,11 +232,6 @@ final class TcpRelay implements EventLoop.Handler {
         if (isClosed) {
             end();
         }
-    }
-
-    @Override
-    public void sweep(long nowNanos) {
-        // There is no idle timeout, because both connections use TCP keepalive.
     }
 
     /** Closes both connections immediately. A connection that is still open is reset. */

@@ -15,19 +15,7 @@ import java.util.stream.Collectors;
  * Formats the log messages about blocked and recovered paths. A message names the ports that a firewall must allow, so
  * there is one for each port on which the affected peers listen.
  */
-final class PathMessages {
-    private final IpAddress localAddress;
-    private final int clusterPort;
-    private final IntSupplier ownPort;
-    private final StandIns standIns;
-
-    PathMessages(IpAddress localAddress, int clusterPort, IntSupplier ownPort, StandIns standIns) {
-        this.localAddress = localAddress;
-        this.clusterPort = clusterPort;
-        this.ownPort = ownPort;
-        this.standIns = standIns;
-    }
-
+record PathMessages(IpAddress localAddress, int clusterPort, IntSupplier ownPort, StandIns standIns) {
     /**
      * Returns the warnings for peers whose direct path is blocked.
      *

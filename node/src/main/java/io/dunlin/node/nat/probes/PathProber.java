@@ -4,16 +4,15 @@ import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.background.Agent;
-import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.packet.path.PathMtus;
 import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.path.StandIns;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +20,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,13 +75,9 @@ public final class PathProber implements ProbeStage.Prober {
     private record Response(IpAddress sender, int number, long nanos) {}
 
     private final String name;
-    private final IpAddress localAddress;
+    private final NodeEnvironment env;
     private final PathMessages messages;
     private final StandIns standIns;
-    private final RandomGenerator random;
-    private final LongSupplier nanoClock;
-    private final LongSupplier wallClock;
-    private final ErrorLog errors;
     private final int discriminator;
     private final Agent<Response> agent;
 
@@ -110,33 +102,16 @@ public final class PathProber implements ProbeStage.Prober {
     /**
      * Creates a prober, which sends nothing until {@link #start} is called.
      *
-     * @param name the node's name
-     * @param localAddress the node's address on the underlay
-     * @param clusterPort the data-path port of ordinary nodes
      * @param port returns the port on which the data path listens, which is known before {@link #start}
-     * @param random an unpredictable random source
      */
-    public PathProber(
-            String name,
-            IpAddress localAddress,
-            int clusterPort,
-            IntSupplier port,
-            StandIns standIns,
-            RandomGenerator random,
-            LongSupplier nanoClock,
-            LongSupplier wallClock,
-            ErrorLog errors) {
-        this.name = name;
-        this.localAddress = localAddress;
-        this.messages = new PathMessages(localAddress, clusterPort, port, standIns);
+    public PathProber(NodeEnvironment env, IntSupplier port, StandIns standIns) {
+        this.name = env.name();
+        this.env = env;
+        this.messages = new PathMessages(env.dataPath(), env.config().port(), port, standIns);
         this.standIns = standIns;
-        this.random = random;
-        this.nanoClock = nanoClock;
-        this.wallClock = wallClock;
-        this.errors = errors;
-        this.discriminator = random.nextInt(1, Integer.MAX_VALUE);
+        this.discriminator = env.entropy().nextInt(1, Integer.MAX_VALUE);
         this.agent = new Agent<>(
-                "probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, errors);
+                "probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, env.errors());
     }
 
     /**
@@ -146,7 +121,7 @@ public final class PathProber implements ProbeStage.Prober {
      */
     public void start(Node node, Duration gossipInterval) {
         agent.execute(() -> {
-            paths = new PeerPaths(gossipInterval.multipliedBy(2), interfaceMtu, random);
+            paths = new PeerPaths(gossipInterval.multipliedBy(2), interfaceMtu, env.entropy());
             started = node;
         });
         agent.repeat(TICK, () -> tick(node));
@@ -169,15 +144,15 @@ public final class PathProber implements ProbeStage.Prober {
         });
         mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll(standIns::isUnmapped));
-        var watch =
-                new UnderlayWatch(localAddress, expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
+        var watch = new UnderlayWatch(
+                env.dataPath(), expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
         agent.repeat(UnderlayWatch.POLL_INTERVAL, () -> {
             try {
                 if (watchesAddress) {
                     watch.poll();
                 }
             } catch (SocketException e) {
-                errors.record("listing the host's interfaces", e);
+                env.errors().record("listing the host's interfaces", e);
             }
         });
     }
@@ -185,6 +160,10 @@ public final class PathProber implements ProbeStage.Prober {
     /** Stops warning about the node's own address, because the node follows changes of that address. Thread-safe. */
     public void stopWatchingAddress() {
         watchesAddress = false;
+    }
+
+    private long now() {
+        return env.nanoClock().getAsLong();
     }
 
     private PathSizes known() {
@@ -203,7 +182,7 @@ public final class PathProber implements ProbeStage.Prober {
 
     @Override
     public void onResponse(IpAddress sender, int number) {
-        agent.submit(new Response(sender, number, nanoClock.getAsLong()));
+        agent.submit(new Response(sender, number, now()));
     }
 
     /** Gossip reaches most members at once, but the others would learn of a new endpoint only in a later round. */
@@ -220,8 +199,7 @@ public final class PathProber implements ProbeStage.Prober {
         pings.onResponse(response.sender, response.number, response.nanos);
         if (paths != null) {
             isReportStale = true;
-            paths.onResponse(
-                    response.sender, response.number, response.nanos, Instant.ofEpochMilli(wallClock.getAsLong()));
+            paths.onResponse(response.sender, response.number, response.nanos, env.now());
         }
     }
 
@@ -230,7 +208,7 @@ public final class PathProber implements ProbeStage.Prober {
         if (current == null) {
             return;
         }
-        long now = nanoClock.getAsLong();
+        long now = now();
         boolean visitsAll = ++ticks % Math.clamp(seen.size() / NODES_PER_REPORT_TICK, 1, MAX_REPORT_TICKS) == 0;
         if (visitsAll) {
             updatePeers(current, node, now);
@@ -324,20 +302,15 @@ public final class PathProber implements ProbeStage.Prober {
             if (paths == null || started == null) {
                 return;
             }
-            updatePeers(paths, started, nanoClock.getAsLong());
+            updatePeers(paths, started, now());
             ProbeStage.Probe probe = paths.extraProbe(peer);
             if (probe != null) {
-                pings.add(probe, nanoClock.getAsLong(), result);
+                pings.add(probe, now(), result);
                 started.sendProbes(List.of(
                         new ProbeStage.Probe(probe.to(), probe.discriminator(), probe.number(), probe.round(), size)));
             }
         });
         return result;
-    }
-
-    /** Returns the path MTUs that are worth probing below a size, in descending order. */
-    public static IntStream commonMtusBelow(int size) {
-        return SizeSearch.commonMtusBelow(size);
     }
 
     /**

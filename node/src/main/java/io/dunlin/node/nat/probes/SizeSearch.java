@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * under test (RFC 9764). If padded probes are lost while unpadded ones are answered, all common underlay MTUs are
  * probed at once (RFC 8899). Not thread-safe.
  */
-final class SizeSearch {
+public final class SizeSearch {
     /**
      * The maximum number of candidate MTUs. The low bits of a probe's identifier encode which candidate it tests; 0
      * denotes the unpadded probe.
@@ -70,7 +70,7 @@ final class SizeSearch {
     }
 
     /** Returns the candidate MTUs below a size, in descending order. */
-    static IntStream commonMtusBelow(int size) {
+    public static IntStream commonMtusBelow(int size) {
         return Arrays.stream(COMMON_MTUS).filter(mtu -> mtu < size);
     }
 

@@ -5,31 +5,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Answers pings, and records what pings and pongs reveal about a pair's paths. It never changes a route itself. */
-final class FrameHandler {
+record FrameHandler(
+        Members members,
+        FrameCipher cipher,
+        OwnCandidates candidates,
+        Pinger pinger,
+        ProbeScheduler scheduler,
+        PingRequests requests) {
     /** The number of pings to an address from which an authentic frame has arrived. */
     private static final int TRIGGERED_TRIES = 4;
-
-    private final Members members;
-    private final FrameCipher cipher;
-    private final OwnCandidates candidates;
-    private final Pinger pinger;
-    private final ProbeScheduler scheduler;
-    private final PingRequests requests;
-
-    FrameHandler(
-            Members members,
-            FrameCipher cipher,
-            OwnCandidates candidates,
-            Pinger pinger,
-            ProbeScheduler scheduler,
-            PingRequests requests) {
-        this.members = members;
-        this.cipher = cipher;
-        this.candidates = candidates;
-        this.pinger = pinger;
-        this.scheduler = scheduler;
-        this.requests = requests;
-    }
 
     /** Handles a frame. Returns false if it is forged, replayed, malformed, or from an unknown run of a node. */
     boolean handle(NextHop from, long viaRelay, byte[] bytes, long now) {

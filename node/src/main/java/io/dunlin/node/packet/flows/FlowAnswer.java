@@ -54,7 +54,7 @@ final class FlowAnswer {
         var body = new RecordWriter();
         int size = HEADER_BYTES;
         int count = 0;
-        for (Flow flow : table.flows.stream().sorted(BY_VALUE).toList()) {
+        for (Flow flow : table.flows().stream().sorted(BY_VALUE).toList()) {
             Bytes next = encode(flow, parties, now);
             size += next.array().length;
             if (size > maxBytes) {
@@ -63,10 +63,10 @@ final class FlowAnswer {
             body.raw(next);
             count++;
         }
-        Set<Gap> gaps = count < table.flows.size() ? table.with(Gap.TRUNCATED).gaps : table.gaps;
+        Set<Gap> gaps = count < table.flows().size() ? table.with(Gap.TRUNCATED).gaps() : table.gaps();
         return new RecordWriter()
                 .number(gaps.stream().mapToInt(FlowAnswer::bit).sum(), 1)
-                .number(age(table.since, now), NUMBER_BYTES)
+                .number(age(table.since(), now), NUMBER_BYTES)
                 .number(count, 2)
                 .raw(body.bytes())
                 .bytes();

@@ -31,13 +31,13 @@ public record MergedFlows(
      */
     public static FlowReport of(List<TableSnapshot> tables, Map<String, String> missing) {
         List<Flow> all = Scans.mark(
-                tables.stream().flatMap(table -> table.flows.stream()).toList());
+                tables.stream().flatMap(table -> table.flows().stream()).toList());
         return new MergedFlows(
                 List.copyOf(withoutDuplicates(all)),
                 Collections.unmodifiableMap(new TreeMap<>(missing)),
                 warnings(tables, missing),
                 tables.stream()
-                        .map(table -> table.since)
+                        .map(TableSnapshot::since)
                         .max(Comparator.naturalOrder())
                         .orElseThrow());
     }
@@ -77,8 +77,8 @@ public record MergedFlows(
                 (reason, nodes) -> warnings.add("the flows of " + describe(nodes) + " are missing: " + reason));
         for (Gap gap : Gap.values()) {
             List<String> nodes = tables.stream()
-                    .filter(table -> table.gaps.contains(gap))
-                    .map(table -> table.node)
+                    .filter(table -> table.gaps().contains(gap))
+                    .map(TableSnapshot::node)
                     .toList();
             if (!nodes.isEmpty()) {
                 warnings.add(gap.describe(describe(nodes)));

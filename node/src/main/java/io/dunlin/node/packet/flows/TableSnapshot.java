@@ -7,17 +7,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** The flows that one node has recorded since it started. Immutable. */
-public final class TableSnapshot {
-    final String node;
-    final List<Flow> flows;
-    final Instant since;
-    final Set<Gap> gaps;
-
-    TableSnapshot(String node, List<Flow> flows, Instant since, Set<Gap> gaps) {
-        this.node = node;
-        this.flows = List.copyOf(flows);
-        this.since = since;
-        this.gaps = Set.copyOf(gaps);
+public record TableSnapshot(String node, List<Flow> flows, Instant since, Set<Gap> gaps) {
+    public TableSnapshot {
+        flows = List.copyOf(flows);
+        gaps = Set.copyOf(gaps);
     }
 
     TableSnapshot only(Predicate<Flow> filter) {

@@ -28,20 +28,9 @@ public record ServiceFlows(
         Isolation isolation,
         Guards guards,
         RecentFlows recent) {
-    /** Creates load-balancing state with an empty table of recent flows. */
-    public ServiceFlows(
-            FlowTable flows,
-            AtomicReference<ServiceTable> table,
-            ServedNetworks networks,
-            ExternalClients clients,
-            Isolation isolation,
-            Guards guards) {
-        this(flows, table, networks, clients, isolation, guards, new RecentFlows());
-    }
-
     /** Creates load-balancing state in which no external clients, isolated endpoints or rules are registered. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
-        this(flows, table, networks, new ExternalClients(0), new Isolation(), Guards.none());
+        this(flows, table, networks, new ExternalClients(0), new Isolation(), Guards.none(), new RecentFlows());
     }
 
     /** Returns the same state with other guards. */

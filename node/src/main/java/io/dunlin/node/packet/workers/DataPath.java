@@ -288,11 +288,6 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         return WorkerLoop.on(worker, nanoClock, errors);
     }
 
-    /** Delegates to {@link UdpBatchSocket#kind}. */
-    String socketKind() {
-        return underlay.kind();
-    }
-
     public Counters counters() {
         return counters;
     }
@@ -323,16 +318,8 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         });
     }
 
-    /**
-     * Triggers a sweep of the load balancer's flow table after services have changed, because flows may have to be
-     * closed. Thread-safe.
-     */
-    void sweep() {
-        worker.wake();
-    }
-
-    /** Tells the worker that a new forwarding table has been published. Thread-safe. */
-    void onRoutesChanged() {
+    /** Wakes the worker, so that it notices a new forwarding table or changed services. Thread-safe. */
+    void wake() {
         worker.wake();
     }
 

@@ -9,7 +9,6 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeStats;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.dns.NodeDns;
-import io.dunlin.node.packet.flows.RecentFlows;
 import io.dunlin.node.packet.path.PacketTrace;
 import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.path.ServiceFlows;
@@ -55,7 +54,6 @@ public final class DataPaths implements AutoCloseable {
 
     private final List<DataPath> all;
     private final FlowTable flows;
-    private final RecentFlows recentFlows;
     private final String socketKind;
     private final int port;
     private final PathTable paths;
@@ -76,8 +74,7 @@ public final class DataPaths implements AutoCloseable {
         this.port = port;
         this.all = all;
         this.flows = services.flows();
-        this.recentFlows = services.recent();
-        String kind = all.getFirst().socketKind();
+        String kind = all.getFirst().socket().kind();
         this.socketKind = remark.isEmpty() ? kind : kind + ": " + remark;
     }
 
@@ -146,11 +143,6 @@ public final class DataPaths implements AutoCloseable {
     /** Returns the data path of each worker. */
     public List<DataPath> all() {
         return all;
-    }
-
-    /** Returns the table in which the workers record who calls whom. */
-    public RecentFlows recentFlows() {
-        return recentFlows;
     }
 
     /** Returns the port on which the workers receive. */
@@ -275,14 +267,14 @@ public final class DataPaths implements AutoCloseable {
         extraSockets.replace(addresses);
     }
 
-    /** Triggers a {@linkplain DataPath#sweep sweep of the shared flow table}, which the first worker performs. */
+    /** Has the first worker sweep the shared flow table, because changed services may have to close flows. */
     public void sweep() {
-        all.getFirst().sweep();
+        all.getFirst().wake();
     }
 
     /** Wakes the workers after a new forwarding table has been published, because they may have kept SYNs for it. */
     public void onRoutesChanged() {
-        all.forEach(DataPath::onRoutesChanged);
+        all.forEach(DataPath::wake);
     }
 
     /** Installs the given security associations on every worker. See {@link DataPath#adopt}. */

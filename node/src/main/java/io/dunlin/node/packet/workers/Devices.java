@@ -15,24 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Opens the devices of a node's endpoints and registers them with the workers. */
-public final class Devices {
-    private final Platform platform;
-    private final List<DataPath> dataPaths;
-    private final boolean offloads;
-    private final Captures captures;
-
-    public Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures) {
-        this.platform = platform;
-        this.dataPaths = dataPaths;
-        this.offloads = offloads;
-        this.captures = captures;
-    }
-
-    /** Returns the packet captures at these devices. */
-    public Captures captures() {
-        return captures;
-    }
-
+public record Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures) {
     /** Returns whether an identifier from {@link NamespaceInfo} is that of the node's own network namespace. */
     public boolean isOwnNamespace(String namespace) throws IOException {
         return dataPaths

@@ -1,36 +1,31 @@
 package io.dunlin.node.packet.workers;
 
-import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.runtime.NodeEnvironment;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the event loop for each kind of host socket, and starts it on first use. Thread-safe. */
 public final class HostLoops implements AutoCloseable {
-    private final String node;
+    private final NodeEnvironment env;
     private final DataPaths dataPaths;
-    private final LongSupplier nanoClock;
-    private final ErrorLog errors;
 
     // Guarded by this.
     private final Map<DataPath, WorkerLoop> workerLoops = new HashMap<>();
     private @Nullable HostSockets hostSockets;
 
-    public HostLoops(String node, DataPaths dataPaths, LongSupplier nanoClock, ErrorLog errors) {
-        this.node = node;
+    public HostLoops(NodeEnvironment env, DataPaths dataPaths) {
+        this.env = env;
         this.dataPaths = dataPaths;
-        this.nanoClock = nanoClock;
-        this.errors = errors;
     }
 
     /** Returns the portable loop, which serves the egress gateway and published UDP and SCTP ports. */
     public synchronized HostSockets hostSockets() throws IOException {
         if (hostSockets == null) {
-            hostSockets = HostSockets.start(node, dataPaths::callInNamespace, nanoClock, errors);
+            hostSockets = HostSockets.start(env.name(), dataPaths::callInNamespace, env.nanoClock(), env.errors());
         }
         return hostSockets;
     }
@@ -47,7 +42,7 @@ public final class HostLoops implements AutoCloseable {
         }
         WorkerLoop loop = workerLoops.get(path);
         if (loop == null) {
-            loop = path.addLoop(errors);
+            loop = path.addLoop(env.errors());
             workerLoops.put(path, loop);
         }
         return loop;
@@ -56,8 +51,8 @@ public final class HostLoops implements AutoCloseable {
     /** Starts a loop of the same kind as {@link #forTcpPorts} on a thread of its own. The caller must close it. */
     public EventLoop startForWarmUp() throws IOException {
         return dataPaths.all().getFirst().isNative()
-                ? WorkerLoop.standalone("warm-up", nanoClock, errors)
-                : HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, nanoClock, errors);
+                ? WorkerLoop.standalone("warm-up", env.nanoClock(), env.errors())
+                : HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, env.nanoClock(), env.errors());
     }
 
     @Override

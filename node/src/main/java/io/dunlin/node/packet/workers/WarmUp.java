@@ -108,11 +108,6 @@ public final class WarmUp implements AutoCloseable {
     private final Guards nodeGuards;
     private final Counters counters = new Counters();
 
-    /** Creates a warm-up for a node that reaches every peer directly. */
-    public WarmUp(Platform.Loop loop) {
-        this(loop, new PathTable(0), Guards.none());
-    }
-
     /**
      * Creates a warm-up that takes ownership of the given loopback socket and devices.
      *

@@ -34,11 +34,6 @@ public interface AddressCluster {
         }
 
         @Override
-        public boolean hasLeft(String node) {
-            return false;
-        }
-
-        @Override
         public int others() {
             return 0;
         }
@@ -69,9 +64,6 @@ public interface AddressCluster {
     SortedSet<Row> services(Vni vni);
 
     boolean isAlive(String node);
-
-    /** Returns whether the node has left the cluster gracefully. */
-    boolean hasLeft(String node);
 
     /** Returns the number of other live members. */
     int others();

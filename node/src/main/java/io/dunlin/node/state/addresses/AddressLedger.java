@@ -7,7 +7,6 @@ import static io.dunlin.node.state.addresses.IpamAddresses.subnet;
 
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
-import io.dunlin.ipam.Command;
 import io.dunlin.ipam.Command.ClaimAddress;
 import io.dunlin.ipam.Command.ClaimNumber;
 import io.dunlin.ipam.Command.ClaimSubnet;
@@ -145,7 +144,7 @@ final class AddressLedger {
         List<Cidr> subnets = new ArrayList<>(requested.subnets());
         if (subnets.isEmpty()) {
             for (Family family : families(pools.config())) {
-                switch (apply(new RequestSubnet(requester, family, now()))) {
+                switch (pools.apply(new RequestSubnet(requester, family, now()))) {
                     case Granted<Subnet>(Subnet subnet) -> subnets.add(cidr(subnet));
                     case Refused<Subnet>(Refusal reason) -> {
                         release(requester, vni, subnets);
@@ -219,13 +218,13 @@ final class AddressLedger {
      * subnet is already unavailable for allocation.
      */
     private void claim(String network, NetworkRecord record) {
-        var _ = apply(
+        var _ = pools.apply(
                 new ClaimNumber(claimant(network), NumberSpace.VNI, record.vni().value(), now()));
         record.subnets().forEach(subnet -> claimSubnet(claimant(network), subnet));
     }
 
     private Result<Subnet> claimSubnet(Requester network, Cidr subnet) {
-        return apply(new ClaimSubnet(network, AddressPlan.of(subnet(subnet)), now()));
+        return pools.apply(new ClaimSubnet(network, AddressPlan.of(subnet(subnet)), now()));
     }
 
     /** Removes a network. Its VNI, subnets and addresses can be reused after a quarantine period. */
@@ -249,9 +248,9 @@ final class AddressLedger {
     }
 
     private void release(Requester network, Vni vni, List<Cidr> subnets) {
-        var _ = apply(new ReleaseNumber(network, NumberSpace.VNI, vni.value(), now()));
+        var _ = pools.apply(new ReleaseNumber(network, NumberSpace.VNI, vni.value(), now()));
         for (Cidr subnet : subnets) {
-            var _ = apply(new ReleaseSubnet(network, subnet(subnet), now()));
+            var _ = pools.apply(new ReleaseSubnet(network, subnet(subnet), now()));
         }
     }
 
@@ -374,7 +373,7 @@ final class AddressLedger {
                 return missing;
             }
             var claim = new ClaimAddress(holder.requester(), subnet(subnet), address(address), now());
-            if (apply(claim) instanceof Refused<Address>(Refusal reason)) {
+            if (pools.apply(claim) instanceof Refused<Address>(Refusal reason)) {
                 return reason;
             }
             granted.add(address);
@@ -434,7 +433,7 @@ final class AddressLedger {
         for (IpAddress address : addresses) {
             Cidr subnet = subnetOf(record, address);
             if (subnet != null) {
-                var _ = apply(new ReleaseAddress(holder.requester(), subnet(subnet), address(address), now()));
+                var _ = pools.apply(new ReleaseAddress(holder.requester(), subnet(subnet), address(address), now()));
             }
         }
     }
@@ -474,10 +473,6 @@ final class AddressLedger {
         ofNetwork.forEach((holder, allocation) -> {
             var _ = request(network, holder, allocation.attempt(), allocation.addresses());
         });
-    }
-
-    private <T> Result<T> apply(Command<T> command) {
-        return pools.apply(command);
     }
 
     /**

@@ -41,34 +41,17 @@ public final class MemberAddresses implements AddressCluster {
 
     @Override
     public SortedSet<Row> endpoints(Vni vni) {
-        return ofNetwork(endpoints, vni);
+        return RowKey.ofNetwork(endpoints.rows(), vni);
     }
 
     @Override
     public SortedSet<Row> services(Vni vni) {
-        return ofNetwork(services, vni);
-    }
-
-    private static SortedSet<Row> ofNetwork(Table table, Vni vni) {
-        return table.rows().subSet(bound(RowKey.lowerBound(vni)), bound(RowKey.upperBound(vni)));
-    }
-
-    /**
-     * Returns a dummy gossip table row that sorts before all rows with the given key, for use as a bound in range
-     * queries.
-     */
-    private static Row bound(String key) {
-        return new Row("", key, Bytes.EMPTY, "", -1, 0);
+        return RowKey.ofNetwork(services.rows(), vni);
     }
 
     @Override
     public boolean isAlive(String node) {
         return nodes.rows(node).stream().anyMatch(row -> row.owner().equals(node));
-    }
-
-    @Override
-    public boolean hasLeft(String node) {
-        return member.hasLeft(node);
     }
 
     @Override

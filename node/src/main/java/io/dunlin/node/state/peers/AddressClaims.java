@@ -23,13 +23,8 @@ final class AddressClaims {
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
                 .computeIfAbsent(address, _ -> new TreeSet<>(Claim.BEST_FIRST));
-        Claim conflicting = null;
-        for (Claim other : claimants) {
-            if (claim.conflictsWith(other)) {
-                conflicting = other;
-                break;
-            }
-        }
+        Claim conflicting =
+                claimants.stream().filter(claim::conflictsWith).findFirst().orElse(null);
         claimants.add(claim);
         return conflicting;
     }

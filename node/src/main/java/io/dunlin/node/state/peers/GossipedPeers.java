@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -219,7 +220,7 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     private void setVtep(Peer peer, @Nullable IpAddress vtep) {
-        if (vtep == null ? peer.vtep == null : vtep.equals(peer.vtep)) {
+        if (Objects.equals(vtep, peer.vtep)) {
             return;
         }
         if (peer.vtep != null) {
@@ -346,13 +347,8 @@ public final class GossipedPeers implements RowConsumer {
         addresses.forEach(address -> changed.add(new NetworkAddress(vni, address)));
     }
 
-    MembershipLog membershipLog() {
+    public MembershipLog membershipLog() {
         return membershipLog;
-    }
-
-    /** Logs the membership changes since the previous call. */
-    public void logMembershipChanges() {
-        membershipLog.flush();
     }
 
     /** Returns whether any route changes have not yet been written to the forwarding table. */
@@ -414,15 +410,11 @@ public final class GossipedPeers implements RowConsumer {
         peers.forEach((name, peer) -> {
             IpAddress vtep = peer.vtep;
             if (vtep != null) {
-                known.add(new KnownNode(name, vtep, peer.hasFailed, endpointsHere(peer)));
+                known.add(new KnownNode(name, vtep, peer.hasFailed, peer.endpoints.countIn(networks.keySet())));
             }
         });
         known.sort(Comparator.comparing(KnownNode::name));
         return known;
-    }
-
-    private int endpointsHere(Peer peer) {
-        return peer.endpoints.countIn(networks.keySet());
     }
 
     /**

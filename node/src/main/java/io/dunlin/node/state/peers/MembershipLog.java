@@ -42,7 +42,7 @@ public final class MembershipLog {
     }
 
     /** Logs the events added since the previous call. */
-    void flush() {
+    public void flush() {
         drain().forEach((event, text) -> {
             if (event == Event.FAILED) {
                 LOG.warn("node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);

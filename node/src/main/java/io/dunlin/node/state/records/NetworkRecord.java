@@ -55,12 +55,6 @@ public record NetworkRecord(
         subnets = List.copyOf(subnets);
     }
 
-    /** Creates the definition of a network without multicast. */
-    public NetworkRecord(
-            Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long createdAtMillis) {
-        this(vni, subnets, isEncrypted, isInternal, false, owner, createdAtMillis);
-    }
-
     public boolean isOlderThan(NetworkRecord other) {
         return OLDEST_FIRST.compare(this, other) < 0;
     }

@@ -115,15 +115,9 @@ public record NodeRecord(
         check(port, vteps);
     }
 
-    /** Creates the record of a node that supports only direct paths, and no access policies. */
-    public NodeRecord(
-            int port, List<IpAddress> vteps, int discriminator, boolean reachesFreePorts, @Nullable FreePort freePort) {
-        this(port, vteps, discriminator, reachesFreePorts, freePort, null, false);
-    }
-
-    /** Creates the record of a node that does not support free ports. */
+    /** Creates the record of a node that supports no free ports, paths or access policies. */
     public NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
-        this(port, vteps, discriminator, false, null);
+        this(port, vteps, discriminator, false, null, null, false);
     }
 
     /** Creates the record of a node that does not respond to data-path probes. */
@@ -134,10 +128,10 @@ public record NodeRecord(
     /** Returns the record that a node announces if its data path is reached at the given address and port. */
     public static NodeRecord of(int clusterPort, IpAddress address, int ownPort, int discriminator) {
         if (ownPort == clusterPort) {
-            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null);
+            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null, null, false);
         }
         var freePort = new FreePort(ownPort, List.of(address));
-        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort);
+        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false);
     }
 
     /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */

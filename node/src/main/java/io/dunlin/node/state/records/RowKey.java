@@ -1,6 +1,9 @@
 package io.dunlin.node.state.records;
 
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.SortedSet;
 
 /**
  * Builds and parses the gossip table keys of endpoints and services. A key consists of the VNI, a slash, and a name
@@ -12,7 +15,7 @@ public final class RowKey {
     private RowKey() {}
 
     public static String of(Vni vni, String name) {
-        return lowerBound(vni) + name;
+        return prefix(vni) + name;
     }
 
     /** Returns the name part of a key, or the whole key if it has no slash. */
@@ -21,16 +24,20 @@ public final class RowKey {
     }
 
     public static boolean isOf(Vni vni, String key) {
-        return key.startsWith(lowerBound(vni));
+        return key.startsWith(prefix(vni));
     }
 
-    /** Returns the lower bound for a range scan of the network's gossip table keys. */
-    public static String lowerBound(Vni vni) {
+    /** Returns the rows of a gossip table that belong to a network. */
+    public static SortedSet<Row> ofNetwork(SortedSet<Row> table, Vni vni) {
+        return table.subSet(before(prefix(vni)), before(vni.toString() + (char) (SLASH + 1)));
+    }
+
+    /** Returns a bound for range queries, which sorts before all rows with the given key. */
+    public static Row before(String key) {
+        return new Row("", key, Bytes.EMPTY, "", -1, 0);
+    }
+
+    private static String prefix(Vni vni) {
         return vni.toString() + SLASH;
-    }
-
-    /** Returns the upper bound for a range scan of the network's gossip table keys. */
-    public static String upperBound(Vni vni) {
-        return vni.toString() + (char) (SLASH + 1);
     }
 }

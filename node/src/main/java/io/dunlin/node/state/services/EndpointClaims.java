@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,13 +146,7 @@ final class EndpointClaims {
     }
 
     Set<NameInNetwork> namesIn(Vni vni) {
-        var names = new HashSet<NameInNetwork>();
-        byName.keySet().forEach(name -> {
-            if (name.vni().equals(vni)) {
-                names.add(name);
-            }
-        });
-        return names;
+        return byName.keySet().stream().filter(name -> name.vni().equals(vni)).collect(Collectors.toSet());
     }
 
     /**

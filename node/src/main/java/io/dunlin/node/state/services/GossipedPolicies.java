@@ -117,7 +117,7 @@ public final class GossipedPolicies {
         malformed.clear();
         skipped.clear();
         boolean hasChanged = false;
-        for (Row row : table.subSet(before(RowKey.lowerBound(vni)), before(RowKey.upperBound(vni)))) {
+        for (Row row : RowKey.ofNetwork(table, vni)) {
             String service = PolicyRecord.serviceOfFirstPart(row.key()).orElse(null);
             PolicyRevision newer = service == null || row.owner().equals(self) ? null : newer(service, row, table);
             if (service == null || newer == null) {
@@ -157,16 +157,11 @@ public final class GossipedPolicies {
     }
 
     private static @Nullable Bytes valueOf(SortedSet<Row> table, String key, String owner) {
-        return table.subSet(before(key), before(key + '\0')).stream()
+        return table.subSet(RowKey.before(key), RowKey.before(key + '\0')).stream()
                 .filter(row -> row.owner().equals(owner))
                 .findFirst()
                 .map(Row::value)
                 .orElse(null);
-    }
-
-    /** Returns a bound for range queries, which sorts before all rows with the given key. */
-    private static Row before(String key) {
-        return new Row("", key, Bytes.EMPTY, "", -1, 0);
     }
 
     private boolean fits(String service, PolicyRevision after) {

@@ -64,7 +64,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     private final AtomicReference<ServiceDirectory> directory;
 
-    private final ServedNetworks served;
+    private final ServedNetworks served = new ServedNetworks();
     private final Isolation isolation = new Isolation();
     private final Runnable onPublished;
     private final Runnable onChanged;
@@ -98,7 +98,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.onPublished = onPublished;
         this.onChanged = onChanged;
         this.watches = new ServiceWatches(errors);
-        this.served = new ServedNetworks();
         this.self = self;
         this.peerNames = new PeerNames(self);
         this.nanoClock = nanoClock;

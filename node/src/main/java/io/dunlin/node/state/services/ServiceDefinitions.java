@@ -3,7 +3,6 @@ package io.dunlin.node.state.services;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,13 +96,10 @@ public final class ServiceDefinitions {
 
     /** Returns all service announcements made by a node. */
     List<Announcement> allOf(String announcer) {
-        var all = new ArrayList<Announcement>();
-        rows.forEach((row, announcement) -> {
-            if (row.announcer().equals(announcer)) {
-                all.add(announcement);
-            }
-        });
-        return all;
+        return rows.entrySet().stream()
+                .filter(each -> each.getKey().announcer().equals(announcer))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Returns all service announcements for a network. */
@@ -192,12 +189,6 @@ public final class ServiceDefinitions {
 
     /** Returns the names of all announced services in a network. */
     Set<NameInNetwork> namesIn(Vni vni) {
-        var names = new HashSet<NameInNetwork>();
-        byName.keySet().forEach(name -> {
-            if (name.vni().equals(vni)) {
-                names.add(name);
-            }
-        });
-        return names;
+        return byName.keySet().stream().filter(name -> name.vni().equals(vni)).collect(Collectors.toSet());
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EgressPolicyTest {
     private final EgressPolicy policy =
-            new EgressPolicy(GatewayRules.DEFAULT.closePort(4789).closePort(7946));
+            new EgressPolicy(GatewayRules.DEFAULT.closePort(4789).closePort(7946), () -> 0);
 
     @Test
     void portsCanBeClosedAfterConstruction() {
@@ -58,7 +58,7 @@ class EgressPolicyTest {
     void rulesDetermineTheAllowedDestinations() {
         var some = new EgressPolicy(GatewayRules.DEFAULT
                 .allow(List.of(Cidr.parse("0.0.0.0/0")))
-                .deny(List.of(Cidr.parse("192.168.0.0/16"))));
+                .deny(List.of(Cidr.parse("192.168.0.0/16"))), () -> 0);
         assertThat(allows(some, "169.254.169.254", 443))
                 .as("a deny adds to the defaults")
                 .isFalse();
@@ -89,11 +89,11 @@ class EgressPolicyTest {
                 .toList();
         GatewayRules rules = GatewayRules.DEFAULT;
 
-        assertThat(allows(new EgressPolicy(rules), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.deny(List.of())), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.allow(broadly)), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.allow(exactly)), address, 80)).isTrue();
-        assertThat(allows(new EgressPolicy(rules.allow(exactly).deny(exactly)), address, 80))
+        assertThat(allows(new EgressPolicy(rules, () -> 0), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.deny(List.of()), () -> 0), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(broadly), () -> 0), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(exactly), () -> 0), address, 80)).isTrue();
+        assertThat(allows(new EgressPolicy(rules.allow(exactly).deny(exactly), () -> 0), address, 80))
                 .isFalse();
     }
 

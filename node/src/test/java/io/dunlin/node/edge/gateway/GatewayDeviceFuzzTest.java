@@ -62,7 +62,7 @@ class GatewayDeviceFuzzTest {
 
     private static void take(byte[] data) throws IOException {
         var errors = new ErrorLog("fuzzed");
-        var reach = new EgressPolicy(GatewayRules.DEFAULT.closePort(4789));
+        var reach = new EgressPolicy(GatewayRules.DEFAULT.closePort(4789), () -> 0);
         reach.opened(new Vni(4096), List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64")));
         var budget = BufferBudget.ofHeap();
         var sockets = new HostSockets(() -> 0, errors);

@@ -55,13 +55,13 @@ class FlowAnswerFuzzTest {
         }
         assertThat(FlowAnswer.decode("n", Bytes.wrap(Arrays.copyOf(ANSWER, ANSWER.length + 9)), START)
                         .orElseThrow()
-                        .flows)
-                .containsExactlyInAnyOrderElementsOf(TABLE.flows);
+                        .flows())
+                .containsExactlyInAnyOrderElementsOf(TABLE.flows());
     }
 
     @Test
     void aNodeCannotReportTheCallsOfOthers() {
-        assertThat(FlowAnswer.decode("liar", Bytes.wrap(ANSWER), START).orElseThrow().flows)
+        assertThat(FlowAnswer.decode("liar", Bytes.wrap(ANSWER), START).orElseThrow().flows())
                 .isEmpty();
     }
 }

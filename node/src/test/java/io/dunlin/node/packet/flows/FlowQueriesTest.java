@@ -52,8 +52,8 @@ class FlowQueriesTest {
 
     private FlowQueries serve(Tables node) {
         TableSnapshot table = node.snapshot();
-        var disclosure = Disclosure.inSwarm(new DigestAuthenticator(table.node, Set.of()), "boss"::equals);
-        return FlowQueries.serve(join(table.node), () -> table, disclosure, () -> START, System::nanoTime);
+        var disclosure = Disclosure.inSwarm(new DigestAuthenticator(table.node(), Set.of()), "boss"::equals);
+        return FlowQueries.serve(join(table.node()), () -> table, disclosure, () -> START, System::nanoTime);
     }
 
     private static FlowReport collect(FlowQueries from, Duration timeout, List<String> others)

@@ -40,7 +40,7 @@ class RecentFlowsTest {
         }
         scan("nmap.1@n", "db.1@n", 65_535, 5432);
 
-        assertThat(node.snapshot().flows).hasSize(1000 + RecentFlows.MAX_UNANSWERED_PER_PAIR + 2);
+        assertThat(node.snapshot().flows()).hasSize(1000 + RecentFlows.MAX_UNANSWERED_PER_PAIR + 2);
         assertThat(from("api")).hasSize(1000).noneMatch(RecentFlow::isScan);
         assertThat(from("nmap"))
                 .extracting(RecentFlow::port, RecentFlow::count, RecentFlow::isScan)
@@ -58,7 +58,7 @@ class RecentFlowsTest {
             scan("nmap.1@n", "host." + i + "@n", 10, 0);
         }
 
-        assertThat(node.snapshot().flows).hasSize(RecentFlows.CAPACITY);
+        assertThat(node.snapshot().flows()).hasSize(RecentFlows.CAPACITY);
         assertThat(from("api")).hasSize(2000);
         assertThat(from("web")).hasSize(1);
         assertThat(node.report().warnings()).containsExactly("older flows have been evicted from the table of node n");
@@ -69,7 +69,7 @@ class RecentFlowsTest {
         FlowRow probe = Tables.row("nmap.1@n", "tarpit.1@n");
         IntStream.rangeClosed(1, 1000).forEach(port -> node.call(probe, port, true));
 
-        assertThat(node.snapshot().flows).hasSize(RecentFlows.MAX_ROWS_PER_PAIR + 1);
+        assertThat(node.snapshot().flows()).hasSize(RecentFlows.MAX_ROWS_PER_PAIR + 1);
     }
 
     @Test

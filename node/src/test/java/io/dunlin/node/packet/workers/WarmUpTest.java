@@ -80,7 +80,7 @@ class WarmUpTest {
     void stopsOnRequest() throws IOException {
         var rounds = new AtomicInteger();
         var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
-        try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)))) {
+        try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), new PathTable(0), Guards.none())) {
             assertThat(warmUp.run(() -> rounds.incrementAndGet() > 3, null)).isFalse();
         }
         assertThat(rounds).hasValue(4);
@@ -126,7 +126,7 @@ class WarmUpTest {
         List<TunDevice> cable = TunDevice.cable();
         var loop = new Platform.Loop(
                 socket, cable.getFirst(), cable.getLast(), () -> polled.incrementAndGet() <= busyPolls);
-        try (var warmUp = new WarmUp(loop)) {
+        try (var warmUp = new WarmUp(loop, new PathTable(0), Guards.none())) {
             assertThat(warmUp.run(() -> false, null)).isTrue();
         }
         assertThat(polled).hasValue(polls);

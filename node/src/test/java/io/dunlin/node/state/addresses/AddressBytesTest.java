@@ -40,6 +40,7 @@ class AddressBytesTest {
             List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00:a::/64")),
             true,
             false,
+            false,
             "n1",
             1_700_000_000_000L);
     private static final String HEADER =
@@ -166,7 +167,7 @@ class AddressBytesTest {
         ledger.learn(
                 "other",
                 new NetworkRecord(
-                        new Vni(7), List.of(Cidr.parse("10.0.1.0/24")), true, false, "n2", 1_600_000_000_000L));
+                        new Vni(7), List.of(Cidr.parse("10.0.1.0/24")), true, false, false, "n2", 1_600_000_000_000L));
         for (int i = 0; i < 3; i++) {
             var _ = ledger.request("backend", new Holder("n" + i, "web"), 5 + i, List.of());
         }

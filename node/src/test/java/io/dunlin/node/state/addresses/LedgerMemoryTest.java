@@ -58,7 +58,7 @@ class LedgerMemoryTest {
         var networks = new TreeMap<String, NetworkRecord>();
         var subnets = List.of(Cidr.parse("10.0.0.0/24"));
         for (int i = 0; i < count; i++) {
-            networks.put(name(i), new NetworkRecord(new Vni(4096), subnets, false, false, NODE, 0));
+            networks.put(name(i), new NetworkRecord(new Vni(4096), subnets, false, false, false, NODE, 0));
         }
         return networks;
     }

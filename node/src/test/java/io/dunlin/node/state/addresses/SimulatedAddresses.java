@@ -136,7 +136,6 @@ final class SimulatedAddresses {
         boolean isUp = true;
         boolean isDiskFull;
         String lastReason = "";
-        private boolean hasLeft;
         private int part;
 
         SimulatedNode(String name) throws IOException {
@@ -266,8 +265,8 @@ final class SimulatedAddresses {
             presenceChanged();
         }
 
+        /** Leaves the cluster, which the protocol does not distinguish from a crash. */
         void leave() {
-            hasLeft = true;
             crash();
         }
 
@@ -349,7 +348,7 @@ final class SimulatedAddresses {
             if (seen != this && reaches(this, seen)) {
                 tables.joined(other);
             } else {
-                tables.gone(other, seen.hasLeft);
+                tables.gone(other);
             }
         }
 
@@ -371,11 +370,6 @@ final class SimulatedAddresses {
         @Override
         public boolean isAlive(String node) {
             return tables.isAlive(node);
-        }
-
-        @Override
-        public boolean hasLeft(String node) {
-            return tables.hasLeft(node);
         }
 
         @Override

@@ -25,7 +25,6 @@ final class SimulatedTables {
     private final String name;
     private final Map<String, Snapshot> known = new HashMap<>();
     private final Set<String> alive = new HashSet<>();
-    private final Set<String> left = new HashSet<>();
     private Snapshot own;
     private Collection<Row> networks = List.of();
 
@@ -108,24 +107,16 @@ final class SimulatedTables {
 
     void joined(String other) {
         alive.add(other);
-        left.remove(other);
         networks = rows(NetworkRecord.TABLE);
     }
 
-    void gone(String other, boolean hasLeft) {
+    void gone(String other) {
         alive.remove(other);
-        if (hasLeft) {
-            left.add(other);
-        }
         networks = rows(NetworkRecord.TABLE);
     }
 
     boolean isAlive(String node) {
         return alive.contains(node) && known.containsKey(node);
-    }
-
-    boolean hasLeft(String node) {
-        return left.contains(node);
     }
 
     int others() {
