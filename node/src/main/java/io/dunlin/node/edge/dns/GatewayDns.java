@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
  */
 public final class GatewayDns {
-    /** The result of processing a packet. */
     public enum Outcome {
         /** The packet has been replaced with a response for its sender. */
         ANSWERED,

@@ -64,7 +64,6 @@ final class HostResolvConf {
                 : latest.upstream();
     }
 
-    /** Returns the host's search domains. */
     List<String> search() {
         return current().search();
     }

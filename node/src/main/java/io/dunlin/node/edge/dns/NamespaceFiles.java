@@ -103,7 +103,6 @@ final class NamespaceFiles {
         }
     }
 
-    /** Unregisters a detached endpoint. */
     synchronized void detached(Vni network, EndpointSpec endpoint) {
         String namespace = namespaceOf(endpoint);
         var endpoints = namespace == null ? null : byNamespace.get(namespace);

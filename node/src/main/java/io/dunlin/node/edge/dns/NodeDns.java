@@ -38,7 +38,6 @@ public final class NodeDns implements AutoCloseable {
     private final Supplier<ServiceDirectory> directory;
     private final RandomGenerator random;
     private final Forwarder forwarder;
-    /** Supplies the host's current search domains. */
     private final Supplier<List<String>> search;
 
     private final @Nullable NamespaceFiles files;

@@ -50,7 +50,6 @@ final class EgressPolicy {
      */
     private record HostSnapshot(@Nullable List<IpAddress> addresses, long takenNanos) {}
 
-    /** Lists the addresses of the host's interfaces. */
     interface HostAddresses {
         List<IpAddress> list() throws SocketException;
     }

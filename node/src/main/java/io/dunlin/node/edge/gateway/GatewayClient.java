@@ -51,7 +51,6 @@ final class GatewayClient {
         return pings;
     }
 
-    /** Returns the endpoint's TCP connections. */
     Set<TcpRelay> relays() {
         return relays;
     }

@@ -97,7 +97,6 @@ public final class HostSockets implements EventLoop, Runnable {
         this.errors = errors;
     }
 
-    /** Creates an event loop and starts its thread. */
     public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);

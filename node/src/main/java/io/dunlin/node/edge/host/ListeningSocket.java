@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A non-blocking listening TCP socket of the host. Confined to the thread of its {@link EventLoop}. */
 public interface ListeningSocket extends Closeable {
-    /** Returns the bound port number. */
     int port() throws IOException;
 
     /** Accepts a connection, or returns null if none is waiting. */

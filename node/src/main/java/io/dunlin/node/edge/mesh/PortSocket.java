@@ -29,7 +29,6 @@ interface PortSocket {
                 : UdpPortSocket.open(sockets, address, number, handler);
     }
 
-    /** Returns the bound port number. */
     int number();
 
     /**

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * which run end to end. Corrupt packets are dropped before a backend is selected for them.
  */
 final class SctpPortSocket implements PortSocket {
-    /** The maximum number of corrupt packets to skip in one call. */
     private static final int MAX_CORRUPT_PER_CALL = 64;
 
     private final HostSockets sockets;

@@ -53,7 +53,6 @@ final class PeerPaths {
      */
     static final int MAX_PEERS_PER_TICK = 50;
 
-    /** The maximum number of departed peers to remember. */
     private static final int MAX_DEPARTED = 1000;
 
     private final long timeoutNanos;
@@ -317,7 +316,6 @@ final class PeerPaths {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the latest round-trip time of each peer that has one. */
     Map<String, Duration> roundTrips() {
         var times = new HashMap<String, Duration>();
         paths.forEach((name, path) -> {

@@ -157,7 +157,6 @@ final class ClientFlows {
             return NONE;
         }
 
-        /** Allocates a slot for a new flow. */
         int allocate(ClientKey key, int hash, int now, long seed) {
             if ((used + 1) * 4 > routes.length * 3) {
                 if (lastRebuild == now && routes.length == MAX_SLOTS) {

@@ -18,7 +18,6 @@ final class ClientKey {
     /** The client's port (16 bits), the backend's port (16), the protocol (8) and the VNI (24). */
     long ports;
 
-    /** Sets the ports, protocol and VNI. */
     void ports(int clientPort, int backendPort, int protocol, int vni) {
         ports = (long) clientPort << 48 | (long) backendPort << 32 | (long) protocol << 24 | vni;
     }

@@ -14,7 +14,6 @@ import io.dunlin.vxlan.wire.Memory;
  * the segments of the packet, so the payload is not copied. Confined to the worker's thread. Does not allocate.
  */
 final class Ipv6Fragments {
-    /** The minimum MTU of an IPv6 link. */
     static final int MIN_MTU = 1280;
 
     private static final int HEADERS = VxlanEncap.OVERHEAD + Ipv6Header.LENGTH;

@@ -41,7 +41,6 @@ final class PacketRoute {
         return table.route(vni, 0, isIpv4 ? IpAddress.IPV4_PREFIX : 0);
     }
 
-    /** Returns the lower 64 bits of the packet's destination address. */
     static long destinationLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -50,7 +49,6 @@ final class PacketRoute {
                 : Ipv6Header.destinationLow(memory, ip);
     }
 
-    /** Returns the lower 64 bits of the packet's source address. */
     static long sourceLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

@@ -47,7 +47,6 @@ final class PacketText {
         return bytes + " B VXLAN, VNI " + VxlanHeader.vni(memory, offset) + ", " + inner;
     }
 
-    /** Describes an IP packet. */
     static String ofPacket(PacketBatch batch, int index) {
         return ofPacket(batch.memory(), batch.start(index), batch.length(index));
     }

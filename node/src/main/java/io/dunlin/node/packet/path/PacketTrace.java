@@ -59,7 +59,6 @@ public final class PacketTrace {
             this.consumer = consumer;
         }
 
-        /** Ends the trace early. */
         public synchronized void stop() {
             written = packets;
         }

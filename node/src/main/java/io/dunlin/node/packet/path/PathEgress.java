@@ -29,7 +29,6 @@ final class PathEgress {
         this.pending = new PeerPath[capacity];
     }
 
-    /** Forgets the prepared packets. */
     void clear() {
         if (hasPending) {
             hasPending = false;

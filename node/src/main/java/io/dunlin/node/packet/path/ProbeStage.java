@@ -69,7 +69,6 @@ public final class ProbeStage {
         }
     }
 
-    /** The result of processing a packet. */
     enum Outcome {
         /** The packet is not a valid probe, and continues to the other stages. */
         PASSED,

@@ -42,12 +42,10 @@ public final class ServiceStage {
         return isolation;
     }
 
-    /** Returns the worker's stage for access rules. */
     public PolicyStage policy() {
         return policy;
     }
 
-    /** Returns the worker's recorder of recent flows. */
     public FlowRecorder recorder() {
         return recorder;
     }

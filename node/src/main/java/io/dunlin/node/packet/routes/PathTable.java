@@ -109,7 +109,6 @@ public final class PathTable {
         return links.get(node);
     }
 
-    /** Returns this node's ID. */
     public long self() {
         return self;
     }

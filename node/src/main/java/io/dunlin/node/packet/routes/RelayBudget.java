@@ -46,7 +46,6 @@ public final class RelayBudget {
         limits = newLimits;
     }
 
-    /** Returns whether relaying is turned off. */
     public boolean isOff() {
         return limits.maxPairs() == 0;
     }

@@ -7,10 +7,8 @@ package io.dunlin.node.packet.routes;
  * @param bytesPerSecond the total rate of relayed packets, or {@link #UNLIMITED_RATE}
  */
 public record RelayLimits(int maxPairs, long bytesPerSecond) {
-    /** The rate that stands for no limit. */
     public static final long UNLIMITED_RATE = Long.MAX_VALUE;
 
-    /** The limits of a node that does not relay. */
     public static final RelayLimits OFF = new RelayLimits(0, UNLIMITED_RATE);
 
     public RelayLimits {

@@ -47,7 +47,6 @@ public final class ControlSender {
         return datagram;
     }
 
-    /** Returns the dial-back datagram that carries a token. */
     public static byte[] dialBackOf(byte[] token) {
         if (token.length != ControlListener.TOKEN_LENGTH) {
             throw new IllegalArgumentException(

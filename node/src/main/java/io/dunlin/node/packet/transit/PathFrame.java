@@ -105,7 +105,6 @@ public final class PathFrame {
         memory.i64(at + DESTINATION, destination);
     }
 
-    /** Replaces the type and the ticket of a relay header. */
     static void rewriteRelayHeader(Memory memory, int at, int type, long ticket) {
         memory.i64(at, (long) type << TYPE_SHIFT | ticket & PathSnapshot.TICKET_MASK);
     }

@@ -75,7 +75,6 @@ final class BusyPolling {
         return pollsLeft > 0;
     }
 
-    /** Records the packets received from a source. */
     @SuppressWarnings("ReferenceEquality") // sources are compared by identity
     void onPackets(Object source, int packets, long nowNanos) {
         onPoll(nowNanos);
@@ -94,7 +93,6 @@ final class BusyPolling {
         pollsLeft = isActive() ? MAX_POLLS : 0;
     }
 
-    /** Records a poll that returned no packets. */
     void onIdle(long nowNanos) {
         onPoll(nowNanos);
         pollsLeft = nowNanos - lastNanos > POLL_WINDOW_NANOS ? 0 : Math.max(pollsLeft - 1, 0);

@@ -213,7 +213,6 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         worker.post(() -> outbound.sendDnsResponse(answer, table.getAcquire()));
     }
 
-    /** Starts forwarding multicast and broadcast. */
     public void enableMulticast(MulticastStage.Shared shared) throws IOException {
         worker.call(() -> {
             multicast = outbound.enableMulticast(shared);

@@ -140,7 +140,6 @@ public final class DataPaths implements AutoCloseable {
         return paths;
     }
 
-    /** Returns the data path of each worker. */
     public List<DataPath> all() {
         return all;
     }

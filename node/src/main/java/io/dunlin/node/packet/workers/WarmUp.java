@@ -220,7 +220,6 @@ public final class WarmUp implements AutoCloseable {
         }
     }
 
-    /** Returns the counters of the synthetic traffic. */
     Counters counters() {
         return counters;
     }

@@ -118,7 +118,6 @@ final class Worker implements AutoCloseable {
         });
     }
 
-    /** Returns whether the caller runs on the worker's thread. */
     boolean isCurrentThread() {
         return Thread.currentThread().equals(thread);
     }

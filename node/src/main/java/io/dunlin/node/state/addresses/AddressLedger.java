@@ -76,7 +76,6 @@ final class AddressLedger {
      */
     record Allocation(long attempt, List<IpAddress> addresses) {}
 
-    /** The result of an allocation request. */
     sealed interface AllocationResult {
         record Allocated(List<IpAddress> addresses) implements AllocationResult {}
 

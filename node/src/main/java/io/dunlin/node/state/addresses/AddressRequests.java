@@ -90,7 +90,6 @@ final class AddressRequests {
         }
     }
 
-    /** The result of an allocation request. */
     sealed interface Outcome {
         record Allocated(List<IpAddress> addresses) implements Outcome {}
 

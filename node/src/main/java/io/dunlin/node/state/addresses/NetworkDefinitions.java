@@ -51,7 +51,6 @@ final class NetworkDefinitions {
     private @Nullable Collection<Row> lastSnapshot;
     private long joinedAt = AddressTimes.NEVER;
 
-    /** The result of attaching the node to a network. */
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
 
@@ -195,7 +194,6 @@ final class NetworkDefinitions {
 
     // Periodic work.
 
-    /** Returns whether a network is waiting to be opened. */
     boolean hasPendingJoins() {
         return !pendingJoins.isEmpty();
     }

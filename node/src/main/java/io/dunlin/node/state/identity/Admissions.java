@@ -17,7 +17,6 @@ import java.util.function.Supplier;
 record Admissions(Allocations filtering, Supplier<Allocations> latest) {
     static final Admissions UNCHECKED = new Admissions(Allocations.UNCHECKED, () -> Allocations.UNCHECKED);
 
-    /** Returns the identity of a gossiped endpoint. */
     Admission ofGossiped(Claim claim) {
         return admit(filtering, claim);
     }

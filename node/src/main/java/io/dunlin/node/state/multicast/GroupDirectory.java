@@ -142,7 +142,6 @@ public final class GroupDirectory implements RowConsumer {
         return member.memberships().groups();
     }
 
-    /** Applies a membership report. */
     public synchronized void report(GroupMember member, List<MembershipReport.Change> changes, long nowNanos) {
         if (attached.contains(member)) {
             changes.forEach(change -> member.memberships().report(change, nowNanos));

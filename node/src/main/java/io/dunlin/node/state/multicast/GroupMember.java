@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A local endpoint of a multicast network, as a sender and a receiver. Its public methods are thread-safe. */
 public final class GroupMember {
-    /** The maximum number of groups per endpoint. */
     public static final int MAX_GROUPS = 256;
 
     /**

@@ -65,7 +65,6 @@ final class Memberships {
         }
     }
 
-    /** Applies one record of a membership report. */
     void report(MembershipReport.Change change, long nowNanos) {
         startQuerying(nowNanos);
         IpAddress address = change.group();

@@ -279,12 +279,10 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Announces an endpoint. */
     public void announce(String name, EndpointRecord endpoint) {
         put(endpoints, RowKey.of(endpoint.vni(), name), endpoint.encode());
     }
 
-    /** Withdraws the announcement of an endpoint. */
     @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdraw(Vni vni, String name) {
         endpoints.remove(RowKey.of(vni, name));
@@ -300,12 +298,10 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Announces a service. */
     public void announce(ServiceRecord service) {
         put(services, service.key(), service.encode());
     }
 
-    /** Withdraws the announcement of a service. */
     @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdrawService(String key) {
         services.remove(key);
@@ -397,7 +393,6 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Returns the number of messages encrypted with the newest key. */
     public long encryptedWithNewestKey() {
         return gossip.sealedByNewestKey();
     }

@@ -15,7 +15,6 @@ public final class MembershipLog {
     private static final PrintableLog LOG = PrintableLog.of(MembershipLog.class);
     private static final int MAX_NAMES = 8;
 
-    /** A change in a node's membership. */
     enum Event {
         JOINED("joined"),
         RETURNED("returned"),

@@ -60,7 +60,6 @@ public final class RecordWriter {
         return this;
     }
 
-    /** Returns whether the byte is a UTF-8 continuation byte. */
     private static boolean isContinuation(byte utf8) {
         return (utf8 & 0xc0) == 0x80;
     }

@@ -70,7 +70,6 @@ final class DirectoryChanges {
         return services.isEmpty() && named.isEmpty() && qualifiedOnly.isEmpty() && endpointAliases.isEmpty();
     }
 
-    /** Returns the names of the services that have changed. */
     Set<NameInNetwork> services() {
         return services.keySet();
     }

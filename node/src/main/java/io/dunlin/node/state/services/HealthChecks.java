@@ -79,7 +79,6 @@ public final class HealthChecks {
         wanted.forEach((target, settings) -> checks.computeIfAbsent(target, _ -> new Check(target, settings)));
     }
 
-    /** Stops all health checks. */
     public void stop() {
         checks.clear();
         scheduler.shutdownNow();

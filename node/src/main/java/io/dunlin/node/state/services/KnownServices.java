@@ -168,7 +168,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     // Services.
 
-    /** Returns the registry of service watchers. */
     public ServiceWatches watches() {
         return watches;
     }

@@ -94,7 +94,6 @@ public final class ServiceDefinitions {
         return rows.get(new Row(announcer, key));
     }
 
-    /** Returns all service announcements made by a node. */
     List<Announcement> allOf(String announcer) {
         return rows.entrySet().stream()
                 .filter(each -> each.getKey().announcer().equals(announcer))
@@ -102,7 +101,6 @@ public final class ServiceDefinitions {
                 .toList();
     }
 
-    /** Returns all service announcements for a network. */
     List<Announcement> allIn(Vni vni) {
         return rows.values().stream()
                 .filter(announcement -> announcement.record().vni().equals(vni))
@@ -187,7 +185,6 @@ public final class ServiceDefinitions {
                 .toList();
     }
 
-    /** Returns the names of all announced services in a network. */
     Set<NameInNetwork> namesIn(Vni vni) {
         return byName.keySet().stream().filter(name -> name.vni().equals(vni)).collect(Collectors.toSet());
     }
