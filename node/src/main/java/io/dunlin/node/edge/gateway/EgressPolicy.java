@@ -50,14 +50,8 @@ final class EgressPolicy {
      */
     private record HostSnapshot(@Nullable List<IpAddress> addresses, long takenNanos) {}
 
-    /** Lists the addresses of the host's interfaces. */
     interface HostAddresses {
         List<IpAddress> list() throws SocketException;
-    }
-
-    /** Creates a policy that reads the host's IP addresses once and never refreshes them. */
-    EgressPolicy(GatewayRules rules) {
-        this(rules, () -> 0);
     }
 
     /**

@@ -15,7 +15,6 @@ public final class MembershipLog {
     private static final PrintableLog LOG = PrintableLog.of(MembershipLog.class);
     private static final int MAX_NAMES = 8;
 
-    /** A change in a node's membership. */
     enum Event {
         JOINED("joined"),
         RETURNED("returned"),
@@ -42,7 +41,7 @@ public final class MembershipLog {
     }
 
     /** Logs the events added since the previous call. */
-    void flush() {
+    public void flush() {
         drain().forEach((event, text) -> {
             if (event == Event.FAILED) {
                 LOG.warn("node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
