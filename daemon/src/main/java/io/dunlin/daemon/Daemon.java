@@ -102,7 +102,8 @@ public final class Daemon implements AutoCloseable {
             NodePlan plan = file.get();
             plan.warnings().forEach(line -> LOG.warn(log, line));
             UnsatisfiableSettings.ofFile(plan).forEach(line -> LOG.warn(log, "warning: " + line));
-            ListenerCheck.check(plan.metrics(), plan.ui(), plan.options().links().tlsListen(), Optional.of(plan));
+            ListenerCheck.check(
+                    plan.metrics(), plan.ui(), plan.options().links().tlsListen(), Optional.of(plan));
             String name = plan.node().name();
             Path control = ControlPath.checked(plan.control().orElseGet(() -> ControlPath.of(name, System.getenv())));
             var host = new NodeHost(

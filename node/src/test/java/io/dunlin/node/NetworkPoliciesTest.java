@@ -230,8 +230,8 @@ class NetworkPoliciesTest {
             network.policies().set("db", API); // The old node is not attached to the network yet.
             assertThat(policyProblems(node)).isEmpty();
 
-            var attached =
-                    new NetworkRecord(network.vni(), NETWORK.subnets(), false, false, false, "n1", Long.MAX_VALUE >> 16);
+            var attached = new NetworkRecord(
+                    network.vni(), NETWORK.subnets(), false, false, false, "n1", Long.MAX_VALUE >> 16);
             old.tables()
                     .table(NetworkRecord.TABLE)
                     .put("backend", attached.encode())

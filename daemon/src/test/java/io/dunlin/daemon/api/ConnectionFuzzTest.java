@@ -56,7 +56,8 @@ class ConnectionFuzzTest {
             if (request.has("network")) {
                 var network = RequestCodec.decode(request.get("network"), NetworkJson.class)
                         .toSpec();
-                assertThat(resent(PlainRequests.networkJson(network), NetworkJson.class).toSpec())
+                assertThat(resent(PlainRequests.networkJson(network), NetworkJson.class)
+                                .toSpec())
                         .isEqualTo(network);
             }
             if (request.has("endpoint")) {

@@ -194,8 +194,8 @@ class DesiredStateRequestsTest extends NodeUnderControl {
 
     @Test
     void anInvalidEndpointIsRejectedAndNotRetried() throws IOException {
-        ask(client -> client.sendAndWait(
-                new CreateNetwork(PlainRequests.networkJson(NetworkSpec.named("backend").vni(7)))));
+        ask(client -> client.sendAndWait(new CreateNetwork(
+                PlainRequests.networkJson(NetworkSpec.named("backend").vni(7)))));
         refuses(
                 client -> client.sendAndWait(new AttachEndpoint(
                         null, EndpointJson.of(EndpointSpec.named("db").address("203.0.113.9"), false))),

@@ -42,8 +42,8 @@ class ProxyProtocolTest extends NodeUnderControl {
     /** Publishes a service with the given options, and returns its backend's listening socket. */
     private ServerSocket publish(String options) throws IOException {
         try (var client = ControlClient.connect(path)) {
-            client.sendAndWait(new CreateNetwork(
-                    PlainRequests.networkJson(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"))));
+            client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(
+                    NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"))));
         }
         try (var client = ControlClient.connect(path)) {
             String port = "published=" + HOST + ":" + PORT + ",target=80," + options;

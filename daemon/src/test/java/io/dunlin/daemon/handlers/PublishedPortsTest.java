@@ -57,8 +57,8 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     private ServicesReply publish(String port) throws IOException {
-        return ask(client -> client.sendAndWait(
-                PlainRequests.createService("backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port))));
+        return ask(client -> client.sendAndWait(PlainRequests.createService(
+                "backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port))));
     }
 
     private static String published(ServicesReply reply) {

@@ -84,7 +84,8 @@ class ServiceRequestsTest extends NodeUnderControl {
                 List.of(),
                 null);
 
-        assertThat(ask(client -> client.sendAndWait(PlainRequests.createService(null, web("80:8080", "53/udp"), List.of())))
+        assertThat(ask(client -> client.sendAndWait(
+                                PlainRequests.createService(null, web("80:8080", "53/udp"), List.of())))
                         .services())
                 .containsExactly(service);
         assertThat(ask(client -> client.send(new ListServices())).services()).containsExactly(service);

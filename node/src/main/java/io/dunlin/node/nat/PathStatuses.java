@@ -40,7 +40,7 @@ public record PathStatuses(
         synchronized (lock) {
             peers.nodes().forEach(peer -> all.add(status(peer.name(), peer.vtep())));
         }
-        return List.copyOf(all);
+        return all.stream().toList();
     }
 
     public Optional<PathStatus> find(String name) {

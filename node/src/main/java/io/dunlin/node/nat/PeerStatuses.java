@@ -43,7 +43,7 @@ public record PeerStatuses(
                 all.add(new PeerStatus(peer.name(), state, path(paths.get(peer.name()), peer), peer.endpoints()));
             }
         }
-        return List.copyOf(all);
+        return all.stream().toList();
     }
 
     public Optional<PeerStatus> find(String name) {

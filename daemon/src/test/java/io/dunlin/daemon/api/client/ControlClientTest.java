@@ -44,7 +44,8 @@ class ControlClientTest {
             Thread.ofVirtual().start(() -> {
                 try {
                     answer.complete(creating.sendAndWait(
-                            PlainRequests.createService(null, ServiceSpec.named("web"), List.of()), isWaited::countDown));
+                            PlainRequests.createService(null, ServiceSpec.named("web"), List.of()),
+                            isWaited::countDown));
                 } catch (IOException | RuntimeException e) {
                     answer.completeExceptionally(e);
                 }

@@ -56,9 +56,11 @@ class EgressPolicyTest {
 
     @Test
     void rulesDetermineTheAllowedDestinations() {
-        var some = new EgressPolicy(GatewayRules.DEFAULT
-                .allow(List.of(Cidr.parse("0.0.0.0/0")))
-                .deny(List.of(Cidr.parse("192.168.0.0/16"))), () -> 0);
+        var some = new EgressPolicy(
+                GatewayRules.DEFAULT
+                        .allow(List.of(Cidr.parse("0.0.0.0/0")))
+                        .deny(List.of(Cidr.parse("192.168.0.0/16"))),
+                () -> 0);
         assertThat(allows(some, "169.254.169.254", 443))
                 .as("a deny adds to the defaults")
                 .isFalse();
@@ -90,9 +92,12 @@ class EgressPolicyTest {
         GatewayRules rules = GatewayRules.DEFAULT;
 
         assertThat(allows(new EgressPolicy(rules, () -> 0), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.deny(List.of()), () -> 0), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.allow(broadly), () -> 0), address, 80)).isFalse();
-        assertThat(allows(new EgressPolicy(rules.allow(exactly), () -> 0), address, 80)).isTrue();
+        assertThat(allows(new EgressPolicy(rules.deny(List.of()), () -> 0), address, 80))
+                .isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(broadly), () -> 0), address, 80))
+                .isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(exactly), () -> 0), address, 80))
+                .isTrue();
         assertThat(allows(new EgressPolicy(rules.allow(exactly).deny(exactly), () -> 0), address, 80))
                 .isFalse();
     }

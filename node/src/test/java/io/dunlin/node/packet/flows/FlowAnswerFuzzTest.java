@@ -61,7 +61,9 @@ class FlowAnswerFuzzTest {
 
     @Test
     void aNodeCannotReportTheCallsOfOthers() {
-        assertThat(FlowAnswer.decode("liar", Bytes.wrap(ANSWER), START).orElseThrow().flows())
+        assertThat(FlowAnswer.decode("liar", Bytes.wrap(ANSWER), START)
+                        .orElseThrow()
+                        .flows())
                 .isEmpty();
     }
 }

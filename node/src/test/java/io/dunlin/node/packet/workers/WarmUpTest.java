@@ -80,7 +80,8 @@ class WarmUpTest {
     void stopsOnRequest() throws IOException {
         var rounds = new AtomicInteger();
         var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
-        try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), new PathTable(0), Guards.none())) {
+        try (var warmUp = new WarmUp(
+                requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)), new PathTable(0), Guards.none())) {
             assertThat(warmUp.run(() -> rounds.incrementAndGet() > 3, null)).isFalse();
         }
         assertThat(rounds).hasValue(4);

@@ -114,8 +114,7 @@ public final class RpcServer implements Closeable {
         return serve(server, tls, handlers, tunnels);
     }
 
-    static RpcServer serve(
-            ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
+    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
         var rpcServer = new RpcServer(server, tls, handlers, tunnels);
         ClusterThreads.builder().name("dunlin-rpc-accept").start(() -> {
             try {

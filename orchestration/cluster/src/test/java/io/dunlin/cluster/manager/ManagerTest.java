@@ -221,10 +221,13 @@ class ManagerTest {
         JoinToken token = swarm.managers.getFirst().token(Role.MANAGER);
         Member worker = swarm.join(swarm.managers.getFirst().token(Role.WORKER), "w1");
         SSLContext tls = Tls.of(worker.credentials(), Clock.systemUTC());
-        try (RpcServer gate =
-                RpcServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> tls, () -> {
+        try (RpcServer gate = RpcServer.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                () -> tls,
+                () -> {
                     throw new AssertionError("somebody trusts it");
-                }, Tunnels.NONE)) {
+                },
+                Tunnels.NONE)) {
             assertThatThrownBy(() -> JoinClient.join(
                             token, gate.address(), "w2", Keys.generate(new SecureRandom()), Clock.systemUTC()))
                     .isInstanceOf(UntrustedPeerException.class)
