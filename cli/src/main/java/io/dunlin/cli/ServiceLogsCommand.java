@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service logs --raw k3a9x2    # one task, by the start of its ID"
         })
 final class ServiceLogsCommand extends ConsoleCommand implements Callable<Integer> {
+    /** The most lines per task in a snapshot. */
     private static final int MAX_SNAPSHOT_LINES = 10_000;
 
     @Parameters(index = "0", paramLabel = "SERVICE|TASK", description = "The service name, or a task ID.")

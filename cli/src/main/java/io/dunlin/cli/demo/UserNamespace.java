@@ -27,6 +27,7 @@ final class UserNamespace {
         return Optional.ofNullable(System.getenv(OUTSIDE));
     }
 
+    /** Returns the demo's exit code. */
     static int run(List<String> demoArguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 "unshare",

@@ -227,6 +227,7 @@ public record TaskEntry(
                         || !Collections.disjoint(endpoint.addresses(), details.addresses()));
     }
 
+    /** Returns the names of the secrets that the task uses. */
     public List<String> secrets() {
         return EncodedTaskSpec.secretsOf(run);
     }

@@ -33,6 +33,7 @@ public final class Credentials {
         return membership.requireManager().read(ClusterState::roots);
     }
 
+    /** Starts a rotation of the root CA. */
     public void rotateRoot() throws IOException {
         membership.requireManager().rotateRootCa();
     }

@@ -26,6 +26,7 @@ public final class CredentialsCodec {
         return new RegistryCredentials(in.string(), in.string(), in.string(), in.string());
     }
 
+    /** Returns the name of the secret with a service's credentials. */
     public static Optional<String> current(ServiceEntry service) {
         return Optional.ofNullable(service.settings().get(ServiceKeys.CREDENTIALS));
     }
