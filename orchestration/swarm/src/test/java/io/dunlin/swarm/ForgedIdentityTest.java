@@ -42,7 +42,6 @@ import io.dunlin.swarm.service.stored.PolicyCodec;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
@@ -56,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,11 +87,13 @@ class ForgedIdentityTest {
     private int plans;
 
     /** Keeps the listener reachable, because the garbage collector would close it. */
-    private ServerSocket listener;
+    private @Nullable ServerSocket listener;
 
     @AfterEach
     void close() throws IOException {
-        Reference.reachabilityFence(listener);
+        if (listener != null) {
+            listener.close();
+        }
         while (!nodes.isEmpty()) {
             nodes.pop().close();
         }
