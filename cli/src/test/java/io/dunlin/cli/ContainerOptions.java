@@ -76,10 +76,14 @@ public final class ContainerOptions {
                     SwarmNetworkSpec.named("front").subnet("10.9.0.0/24").gateway("10.9.0.254"));
             swarm.createConfig("settings", "color=grey\n".getBytes(UTF_8), Map.of());
             pullWithCredentials(swarm, spec(directory, arguments[0]));
+            // ContainerRuns hides its socket for a moment. If the node noticed that, it would then sweep the
+            // containers that it does not know.
+            Path link = Files.createDirectory(directory.resolve("link")).resolve(socket.getFileName());
+            Files.createSymbolicLink(link, socket);
             assertAll(
                     () -> checkOptions(swarm, socket),
                     () -> checkRemoval(swarm, socket),
-                    () -> new ContainerRuns(socket, node.network("front")).check());
+                    () -> new ContainerRuns(link, node.network("front")).check());
         }
     }
 
