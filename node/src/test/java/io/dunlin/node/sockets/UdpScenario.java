@@ -54,6 +54,9 @@ final class UdpScenario implements AutoCloseable {
     private final Map<Port, Host> hostOf = new HashMap<>();
     private final Map<Port, Port> peerOf = new HashMap<>();
 
+    /** The senders and receivers of datagrams that no socket took, whose ICMP errors may still be in flight. */
+    private final Set<List<Port>> unheard = new HashSet<>();
+
     UdpScenario(List<Host> hosts, long seed) {
         this.hosts = hosts;
         this.random = new Random(seed);
@@ -182,7 +185,8 @@ final class UdpScenario implements AutoCloseable {
                                 .close());
             }
             case 2 -> {
-                if (!peerOf.containsKey(port)) { // A second peer could admit a datagram that is still in flight.
+                // A second peer could admit a datagram that is still in flight, and a first one an ICMP error.
+                if (!peerOf.containsKey(port) && !unheard.contains(List.of(port, other))) {
                     transcript.run(name(port) + " connect to " + name(other), () -> port.connect(other.address()));
                     peerOf.put(port, other);
                 }
@@ -213,6 +217,9 @@ final class UdpScenario implements AutoCloseable {
             return;
         }
         boolean isHeard = peerOf.getOrDefault(to, from).equals(from);
+        if (!isHeard) {
+            unheard.add(List.of(from, to));
+        }
         var data = new byte[random.nextBoolean() ? any(SIZES) : random.nextInt(66_000)];
         random.nextBytes(data);
         if (data.length == 0 && peerOf.containsKey(from)) {
