@@ -60,9 +60,14 @@ final class FlowCheck {
         Attempt roundTrip = needsRoundTrip(attempt) ? roundTrip() : attempt;
         PathCheck path = probing == null ? null : Futures.resultOf(probing);
         Reply<BackendAnswer> reply = Futures.resultOf(asking);
-        if (!reply.hasResponded() && path != null && (path.isAnswered() || roundTrip.isAnswered())) {
-            reply = new Reply<>(
-                    null, false, "node " + peer + " has not answered the query: it may run 0.3.0 or earlier");
+        if (!reply.hasResponded() && path != null) {
+            if (path.isAnswered() || roundTrip.isAccepted()) {
+                reply = new Reply<>(
+                        null, false, "node " + peer + " has not answered the query: it may run 0.3.0 or earlier");
+            } else {
+                // A refusal is no sign of life, because this node itself refuses once it notices that the peer is down.
+                roundTrip = Attempt.SKIPPED;
+            }
         }
 
         addPath(path, roundTrip, reply);

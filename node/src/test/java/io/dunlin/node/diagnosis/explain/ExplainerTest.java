@@ -78,6 +78,18 @@ class ExplainerTest {
     }
 
     @Test
+    void aRefusalDoesNotProveThatASilentNodeIsUp() throws InterruptedException {
+        Map<String, Object> silence = Map.of(
+                "path", Optional.empty(),
+                "ping", Optional.empty(),
+                "ask", CompletableFuture.failedFuture(new TimeoutException()));
+
+        assertThat(explain("db.1:81", silence).toString())
+                .contains("unreachable: node b is down or cut off")
+                .doesNotContain("may run", "carries traffic", "both directions");
+    }
+
+    @Test
     void aNodeWhosePathHasAnsweredIsNotSuspectedOfBeingDown() throws InterruptedException {
         Explanation explanation =
                 explain("db.1:80", Map.of("ask", CompletableFuture.failedFuture(new TimeoutException())));
