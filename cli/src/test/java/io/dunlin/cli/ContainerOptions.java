@@ -77,9 +77,9 @@ public final class ContainerOptions {
             swarm.createConfig("settings", "color=grey\n".getBytes(UTF_8), Map.of());
             pullWithCredentials(swarm, spec(directory, arguments[0]));
             // ContainerRuns hides its socket for a moment. If the node noticed that, it would then sweep the
-            // containers that it does not know.
-            Path link = Files.createDirectory(directory.resolve("link")).resolve(socket.getFileName());
-            Files.createSymbolicLink(link, socket);
+            // containers that it does not know. The link is a hard one, because a runner resolves symbolic links.
+            Path link = Files.createDirectory(socket.resolveSibling("link")).resolve(socket.getFileName());
+            Files.createLink(link, socket);
             assertAll(
                     () -> checkOptions(swarm, socket),
                     () -> checkRemoval(swarm, socket),
