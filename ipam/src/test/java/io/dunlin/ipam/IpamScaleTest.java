@@ -2,8 +2,10 @@ package io.dunlin.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,16 +56,44 @@ class IpamScaleTest {
     @Tag("slow")
     @Test
     void aFullSubnetTakesNextToNothingAndOneWithHolesAFifthOfAByteForEachAddress() {
-        long before = used();
+        assertThat(retained(() -> filled(claimed()))).isLessThan(NOISE);
+        assertThat(retained(() -> withHoles(filled(claimed())))).isLessThan(ADDRESSES * 99L / 100 / 5 + NOISE);
+        assertThat(retained(() -> filled(withHoles(filled(claimed())))))
+                .as("full again")
+                .isLessThan(NOISE);
+    }
+
+    /** Returns the bytes that dropping a state frees, which excludes what other threads allocate while it is built. */
+    private static long retained(Supplier<IpamState> builder) {
+        return usedWith(builder) - used();
+    }
+
+    private static long usedWith(Supplier<IpamState> builder) {
+        IpamState state = builder.get();
+        try {
+            return used();
+        } finally {
+            Reference.reachabilityFence(state);
+        }
+    }
+
+    private static IpamState claimed() {
         IpamState state = open();
         state.apply(new Command.ClaimSubnet(Requester.ANONYMOUS, AddressPlan.of(NET), 0))
                 .orElseThrow();
+        return state;
+    }
+
+    private static IpamState filled(IpamState state) {
         var request = new Command.RequestAddress(Requester.ANONYMOUS, NET, 0);
-        for (int i = 0; i < ADDRESSES; i++) {
+        for (long i = state.usage(NET).orElseThrow().granted(); i < ADDRESSES; i++) {
             state.apply(request).orElseThrow();
         }
         assertThat(state.apply(request)).isInstanceOf(Result.Refused.class);
-        assertThat(used() - before).isLessThan(NOISE);
+        return state;
+    }
+
+    private static IpamState withHoles(IpamState state) {
         var random = new SplittableRandom(1);
         int left = ADDRESSES;
         for (int i = 0; i < ADDRESSES; i++) {
@@ -74,12 +104,7 @@ class IpamScaleTest {
                 left--;
             }
         }
-        assertThat(used() - before).isLessThan(left / 5 + NOISE);
         assertThat(state.usage(NET).orElseThrow().granted()).isEqualTo(left);
-        for (int i = left; i < ADDRESSES; i++) {
-            state.apply(request).orElseThrow();
-        }
-        assertThat(state.apply(request)).isInstanceOf(Result.Refused.class);
-        assertThat(used() - before).as("full again").isLessThan(NOISE);
+        return state;
     }
 }
