@@ -250,7 +250,7 @@ class PublishedPortsTest extends NodeUnderControl {
                 .getFirst()
                 .attach(EndpointSpec.named("web.1").service("web").sockets());
         serveEchoes(endpoint);
-        await(() -> !isFree());
+        await(PublishedPortsTest::isAnswering);
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(HOST, DNS)); // A connected socket drops replies from other addresses.
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -260,6 +260,15 @@ class PublishedPortsTest extends NodeUnderControl {
         }
         endpoint.close();
         await(PublishedPortsTest::isFree);
+    }
+
+    /** Probes with a datagram, because binding the port as {@link #isFree} does would compete with the node. */
+    private static boolean isAnswering() {
+        try {
+            return ask(HOST, DNS, "probe", 200).endsWith("probe");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /**
