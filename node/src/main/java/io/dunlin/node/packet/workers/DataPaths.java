@@ -266,7 +266,7 @@ public final class DataPaths implements AutoCloseable {
         extraSockets.replace(addresses);
     }
 
-    /** Has the first worker sweep the shared flow table, because changed services may have to close flows. */
+    /** Makes the first worker sweep the shared flow table, because changed services may have to close flows. */
     public void sweep() {
         all.getFirst().wake();
     }
