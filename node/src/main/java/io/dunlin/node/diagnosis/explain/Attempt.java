@@ -11,6 +11,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -75,9 +76,9 @@ record Attempt(Outcome outcome, String error) {
     }
 
     /** Connects from the node's host, outside the overlay. */
-    static Attempt fromHost(NodeView node, IpAddress to, Port port) {
+    static Attempt fromHost(NamespaceRunner host, IpAddress to, Port port) {
         var remote = new InetSocketAddress(to.toInetAddress(), port.number());
-        return of(() -> withKernel(node::callOnHost, null, remote, port, timeoutOf(port)));
+        return of(() -> withKernel(host, null, remote, port, timeoutOf(port)));
     }
 
     private static Attempt of(Exchange exchange) {
@@ -121,6 +122,10 @@ record Attempt(Outcome outcome, String error) {
                     channel.bind(local);
                 }
                 channel.socket().connect(remote, (int) timeout.toMillis());
+            } catch (SocketException e) {
+                if (!isResetAfterHandshake(e)) {
+                    throw e;
+                }
             }
         } else {
             try (DatagramSocket socket = namespace.call(() -> new DatagramSocket(local))) {
@@ -130,6 +135,15 @@ record Attempt(Outcome outcome, String error) {
                 socket.receive(new DatagramPacket(new byte[1], 1));
             }
         }
+    }
+
+    /**
+     * A server that resets a connection at once, as the routing mesh does with a client that it cannot serve, races with
+     * the return of connect. It has accepted the connection either way. The JDK reports ECONNRESET and EPIPE only as text.
+     */
+    private static boolean isResetAfterHandshake(SocketException failure) {
+        String message = Objects.requireNonNullElse(failure.getMessage(), "");
+        return message.startsWith("Connection reset") || message.startsWith("Broken pipe");
     }
 
     boolean isAccepted() {

@@ -36,8 +36,8 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
         Reply<PortAnswer> reply;
         Attempt attempt;
         try (ExecutorService threads = BlockingThreads.executor()) {
-            Future<Attempt> dialing =
-                    threads.submit(() -> address == null ? Attempt.SKIPPED : Attempt.fromHost(node, address, port));
+            Future<Attempt> dialing = threads.submit(
+                    () -> address == null ? Attempt.SKIPPED : Attempt.fromHost(node::callOnHost, address, port));
             reply = Reply.to(node, owner, new Query.OfPublishedPort(port), PortAnswer::decode, Reply.TIMEOUT);
             attempt = Futures.resultOf(dialing);
         }
