@@ -1,6 +1,7 @@
 """Runs Java programs in the lab's namespaces, with or without the agent, and talks to them through their standard streams."""
 
 import base64
+import functools
 import os
 import pathlib
 import select
@@ -9,6 +10,7 @@ import subprocess
 from hosts import Hosts, run
 
 HOME = pathlib.Path(__file__).resolve().parents[2]
+START_TIMEOUT = 90
 
 
 def find_jdk():
@@ -16,6 +18,7 @@ def find_jdk():
     return run("bash", "-euc", script, "agent", str(HOME)).strip()
 
 
+@functools.cache
 def build(jdk, programs, javac_flags):
     """Compiles the programs, and returns their class path."""
     jars, classes = programs / "target/class-path.txt", programs / "target/classes"
@@ -35,7 +38,7 @@ class Jvms(Hosts):
         super().__init__(directory, prefix, names)
         self.jar = jar
         self.jdk = find_jdk()
-        self.class_path = build(self.jdk, programs, javac_flags)
+        self.class_path = build(self.jdk, programs, tuple(javac_flags))
         self.jvms = {}
         self.keys = self.directory / "cluster.keys"
         self.keys.touch(0o600)
@@ -48,6 +51,11 @@ class Jvms(Hosts):
 
     def jvm(self, name, host, flags, program, *arguments, jdk=None):
         """Starts a JVM, and waits until its program is ready."""
+        process = self.launch(name, host, flags, program, *arguments, jdk=jdk)
+        self.answer(name, START_TIMEOUT)
+        return process
+
+    def launch(self, name, host, flags, program, *arguments, jdk=None):
         command = ["ip", "netns", "exec", self.ns(host), f"{jdk or self.jdk}/bin/java", *flags, "-cp", self.class_path,
                    program, *arguments]
         with open(self.directory / f"{name}.log", "w") as log:
@@ -55,7 +63,6 @@ class Jvms(Hosts):
                                        env={**os.environ, "XDG_RUNTIME_DIR": str(self.directory)})
         self.processes.append((process, f"{name}.log"))
         self.jvms[name] = process
-        self.answer(name, 90)
         return process
 
     def answer(self, name, seconds):

@@ -26,7 +26,8 @@ import org.apache.kafka.tools.ProducerPerformance;
 final class KafkaApplication implements Application {
     private static final String CLUSTER_ID = "ZXhhbXBsZS1jbHVzdGVyIQ";
     private static final int RECORD_BYTES = 1000;
-    private static final int RECORDS_PER_SECOND = 100_000;
+    private static final int PRODUCED_PER_SECOND = 80_000;
+    private static final int CONSUMED_PER_SECOND = 300_000;
     private static final int MAX_RECORDS = 400_000;
     private static final Pattern PRODUCED = Pattern.compile("(\\d+) records sent, ([\\d.]+) records/sec.* 99.9th");
 
@@ -92,8 +93,9 @@ final class KafkaApplication implements Application {
 
     @Override
     public double measure(String load, double seconds) throws Exception {
-        int records = (int) Math.min(seconds * RECORDS_PER_SECOND, MAX_RECORDS);
-        if (load.equals("kafka-produce")) {
+        boolean isProducer = load.equals("kafka-produce");
+        int records = (int) Math.min(seconds * (isProducer ? PRODUCED_PER_SECOND : CONSUMED_PER_SECOND), MAX_RECORDS);
+        if (isProducer) {
             return produce("written", records);
         }
         if (storedRecords < records) {

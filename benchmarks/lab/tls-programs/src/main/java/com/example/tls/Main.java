@@ -3,7 +3,7 @@ package com.example.tls;
 import java.nio.file.Path;
 
 /**
- * Runs a server or a client: {@code serve|load kafka|grpc|jetty HOST PORT DIRECTORY}. Both print a line when they are
+ * Runs a server or a client: {@code serve|load kafka|grpc|jetty|echo HOST PORT DIRECTORY}. Both print a line when they are
  * ready. A client then reads lines {@code LOAD SECONDS}, and prints the rate that it measured for each.
  */
 public final class Main {
@@ -16,6 +16,7 @@ public final class Main {
             case "kafka" -> new KafkaApplication(host, port, Path.of(arguments[4]));
             case "grpc" -> new GrpcApplication(host, port);
             case "jetty" -> new JettyApplication(host, port);
+            case "echo" -> new EchoApplication(host, port);
             default -> throw new IllegalArgumentException("Unknown application: " + arguments[1]);
         };
         try {
