@@ -315,8 +315,8 @@ public final class OverlayNode implements AutoCloseable {
      * Traces the next packets through the stages of the data path. Replaces any trace in progress.
      *
      * @param packets the number of packets to trace, or 0 to stop tracing
-     * @param lines receives one line per packet, serially, on a worker thread. It must return quickly and must not call
-     *     the node
+     * @param lines receives one line per packet, serially, on the thread that handles the packet. It must return
+     *     quickly, and must not call the node
      */
     public void trace(int packets, Consumer<String> lines) throws IOException {
         var _ = flows.trace(packets, FlowFilter.ALL, lines);

@@ -44,7 +44,8 @@ public final class OverlaySelectorProvider extends SelectorProvider {
 
     @Override
     public AbstractSelector openSelector() throws IOException {
-        return new OverlaySelector(this, routing.host().openSelector());
+        return new OverlaySelector(
+                this, routing.host().openSelector(), routing.sockets().callerRuns());
     }
 
     @Override

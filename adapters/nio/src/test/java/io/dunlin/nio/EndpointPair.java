@@ -35,8 +35,7 @@ public final class EndpointPair implements AutoCloseable {
     }
 
     public EndpointPair(String dataPath, NetworkOptions options) throws IOException {
-        node = OverlayNode.start(
-                NodeConfig.named("host1").dataPath(dataPath).underlayMtu(1500).socket(NodeConfig.SocketKind.PORTABLE));
+        node = OverlayNode.start(NodeConfig.named("host1").dataPath(dataPath).underlayMtu(1500));
         network =
                 node.network(NetworkSpec.named("backend").subnet("10.0.0.0/24").subnet("fd00::/64"), options);
         first = network.attach(EndpointSpec.named("first")

@@ -50,10 +50,8 @@ class SocketsDifferentialTest {
 
     @BeforeEach
     void start() throws IOException {
-        node = OverlayNode.start(NodeConfig.named("host1")
-                .dataPath("127.0.101.1")
-                .underlayMtu(1500)
-                .socket(NodeConfig.SocketKind.PORTABLE));
+        node = OverlayNode.start(
+                NodeConfig.named("host1").dataPath("127.0.101.1").underlayMtu(1500));
         OverlayNetwork network =
                 node.network(NetworkSpec.named("backend").subnet("10.0.0.0/24").subnet("fd00::/64"));
         client = network.attach(EndpointSpec.named("client")

@@ -3,7 +3,6 @@ package io.dunlin.tcp.sockets;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
 import java.util.function.LongSupplier;
 
 /**
@@ -44,7 +43,7 @@ final class Deadline {
      * Waits uninterruptibly on a condition, preserving the thread's interrupt status. The condition belongs to the
      * socket stack's lock, which the caller must hold.
      */
-    void awaitUninterruptibly(SocketHost host, Condition condition) {
+    void awaitUninterruptibly(SocketHost host, StackCondition condition) {
         boolean isInterrupted = Thread.interrupted();
         try {
             awaitInterruptibly(host, condition);
@@ -64,7 +63,7 @@ final class Deadline {
      * @throws InterruptedIOException if a virtual thread is interrupted. {@link java.net.Socket} and
      *     {@link java.net.ServerSocket} then close themselves
      */
-    void await(SocketHost host, Condition condition) throws InterruptedIOException {
+    void await(SocketHost host, StackCondition condition) throws InterruptedIOException {
         if (!Thread.currentThread().isVirtual()) {
             awaitUninterruptibly(host, condition);
             return;
@@ -77,7 +76,7 @@ final class Deadline {
         }
     }
 
-    private void awaitInterruptibly(SocketHost host, Condition condition) throws InterruptedException {
+    private void awaitInterruptibly(SocketHost host, StackCondition condition) throws InterruptedException {
         long nanos = remaining();
         waited += nanos - host.await(condition, nanos);
     }

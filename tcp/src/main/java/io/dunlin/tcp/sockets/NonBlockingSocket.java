@@ -235,30 +235,36 @@ public final class NonBlockingSocket {
 
     /** Writes as many bytes as fit into the send buffer, and returns their number. */
     public int write(ByteBuffer from) throws IOException {
+        int count = 0;
         host.lock();
         try {
             TcpConnection current = connection();
-            return from.hasRemaining() ? (int) afterWrite(current, add(current, from)) : 0;
+            if (from.hasRemaining()) {
+                count = add(current, from);
+                afterWrite(current, count);
+            }
+            return count;
         } finally {
-            host.unlock();
+            host.unlockAfterWrite(count);
         }
     }
 
     /** Writes like {@link #write(ByteBuffer)} from {@code length} buffers, whose bytes can share a segment. */
     public long write(ByteBuffer[] from, int offset, int length) throws IOException {
+        long total = 0;
         host.lock();
         try {
             TcpConnection current = connection();
-            long total = 0;
             for (int i = offset; i < offset + length; i++) {
                 total += from[i].hasRemaining() ? add(current, from[i]) : 0;
                 if (from[i].hasRemaining()) {
                     break;
                 }
             }
-            return afterWrite(current, total);
+            afterWrite(current, total);
+            return total;
         } finally {
-            host.unlock();
+            host.unlockAfterWrite(total);
         }
     }
 
@@ -269,13 +275,12 @@ public final class NonBlockingSocket {
         return current.add(from);
     }
 
-    private long afterWrite(TcpConnection current, long count) {
+    private void afterWrite(TcpConnection current, long count) {
         if (count > 0) {
             current.transmit();
         }
         isWritable = false;
         publish();
-        return count;
     }
 
     private TcpConnection connection() throws IOException {

@@ -16,7 +16,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     private static final int MAX_PORT = 65_535;
 
     private final SocketHost host;
-    private final Condition changed;
+    private final StackCondition changed;
     private final UdpPort port;
     private final MulticastState multicast;
     private final Cleanable cleanup;

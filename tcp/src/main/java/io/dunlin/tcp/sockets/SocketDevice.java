@@ -56,6 +56,7 @@ final class SocketDevice implements PacketDevice, Outlet {
     private long queuedBytes;
 
     private volatile Signal worker = () -> {};
+    private volatile CallerRuns callerRuns = CallerRuns.NEVER;
 
     /** Whether the socket stack has outgoing data, so that the worker should poll this device. */
     private volatile boolean isReady;
@@ -73,6 +74,16 @@ final class SocketDevice implements PacketDevice, Outlet {
     void signalWorker() {
         isReady = true;
         worker.raise();
+    }
+
+    /** See {@link CallerRuns#trySend}. */
+    boolean trySend(long written) {
+        isReady = true;
+        return callerRuns.trySend(written);
+    }
+
+    CallerRuns callerRuns() {
+        return callerRuns;
     }
 
     @Override
@@ -213,6 +224,7 @@ final class SocketDevice implements PacketDevice, Outlet {
     @Override
     public void signalTo(Signal signal) {
         worker = signal;
+        callerRuns = signal instanceof CallerRuns offered ? offered : CallerRuns.NEVER;
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -163,7 +162,7 @@ public final class SocketHost implements AutoCloseable {
         return cleaner;
     }
 
-    Condition newCondition() {
+    StackCondition newCondition() {
         return lock.newCondition();
     }
 
@@ -172,11 +171,15 @@ public final class SocketHost implements AutoCloseable {
     }
 
     void unlock() {
-        lock.unlock();
+        lock.unlock(0);
+    }
+
+    void unlockAfterWrite(long bytes) {
+        lock.unlock(bytes);
     }
 
     /** See {@link StackLock#await}. */
-    long await(Condition condition, long nanos) throws InterruptedException {
+    long await(StackCondition condition, long nanos) throws InterruptedException {
         return lock.await(condition, nanos);
     }
 
@@ -258,6 +261,11 @@ public final class SocketHost implements AutoCloseable {
     /** Runs an action on the SCTP relay while holding this object's internal lock. */
     public <T extends @Nullable Object> T withSctp(Function<SctpRelay, T> action) {
         return lock.apply(action, sctp);
+    }
+
+    /** Returns the means by which a thread that waits for this stack's sockets can receive their packets itself. */
+    public CallerRuns callerRuns() {
+        return device.callerRuns();
     }
 
     /** Returns the memory budget that limits the buffers of this socket stack's connections and flows. */

@@ -23,7 +23,6 @@ import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketOverTcp extends SocketImpl {
     private final SocketHost host;
-    private final Condition changed;
+    private final StackCondition changed;
 
     // Guarded by the socket stack's lock.
     private final SocketSettings settings;
@@ -352,7 +351,8 @@ final class SocketOverTcp extends SocketImpl {
                 writeRest(from, at + written, bytes - written, noDeadline);
             }
         } finally {
-            unlock();
+            host.unlockAfterWrite(bytes);
+            Reference.reachabilityFence(this);
         }
     }
 

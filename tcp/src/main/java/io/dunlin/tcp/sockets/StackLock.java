@@ -2,7 +2,6 @@ package io.dunlin.tcp.sockets;
 
 import io.dunlin.tcp.TcpStack;
 import java.io.InterruptedIOException;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After acquiring the lock, it advances the stack's time and runs the expired TCP timers.
  *   <li>Before releasing the lock, it delivers the loopback packets and signals the threads that wait for activity.
  *   <li>After releasing the lock, it wakes the {@link TimerThread} if a timer is due earlier than planned, and the data
- *       path worker if there is something to send.
+ *       path worker if there is something to send. After a write, it {@linkplain CallerRuns#trySend may send} instead.
  * </ol>
  */
 final class StackLock {
@@ -26,7 +25,7 @@ final class StackLock {
     private final ReentrantLock mutex;
 
     /** Signaled whenever the lock is released while {@link #activityWaiters} is positive. */
-    private final Condition activity;
+    private final StackCondition activity;
 
     /** Selects the threads that may still use the stack while the JVM exits, or null for all threads. */
     private volatile @Nullable Predicate<Thread> survivors;
@@ -40,11 +39,11 @@ final class StackLock {
         this.device = device;
         this.timer = timer;
         this.mutex = mutex;
-        this.activity = mutex.newCondition();
+        this.activity = new StackCondition(mutex, () -> CallerRuns.NEVER);
     }
 
-    Condition newCondition() {
-        return mutex.newCondition();
+    StackCondition newCondition() {
+        return new StackCondition(mutex, device::callerRuns);
     }
 
     void lock() {
@@ -68,20 +67,22 @@ final class StackLock {
         }
     }
 
-    void unlock() {
+    /** Releases the lock after an operation that has written the given number of bytes, which may be 0. */
+    void unlock(long written) {
         try {
-            unlockAfterDeferredWork();
+            unlockAfterDeferredWork(written);
         } catch (OutOfMemoryError _) {
             // The caller's operation has taken effect, and an error would hide how many bytes it has read. The next
             // holder of the lock, which is the timer thread at the latest, repeats the deferred work.
         }
     }
 
-    private void unlockAfterDeferredWork() {
+    private void unlockAfterDeferredWork(long written) {
+        boolean isOutermost = mutex.getHoldCount() == 1;
         boolean isTimerEarlier;
         boolean hasOutput;
         try {
-            if (mutex.getHoldCount() == 1) {
+            if (isOutermost) {
                 device.loopback().deliverTo(host.input());
             }
             if (activityWaiters > 0) {
@@ -92,7 +93,8 @@ final class StackLock {
         } finally {
             mutex.unlock();
         }
-        wake(isTimerEarlier, hasOutput);
+        boolean isSent = hasOutput && written > 0 && isOutermost && device.trySend(written);
+        wake(isTimerEarlier, hasOutput && !isSent);
     }
 
     private boolean hasOutput() {
@@ -114,7 +116,7 @@ final class StackLock {
         try {
             return action.apply(argument);
         } finally {
-            unlock();
+            unlock(0);
         }
     }
 
@@ -139,8 +141,7 @@ final class StackLock {
      * @param nanos the maximum time to wait, or {@link Deadline#UNLIMITED}
      * @return the remaining time
      */
-    @SuppressWarnings("WaitNotInLoop") // The callers check their condition in a loop.
-    long await(Condition condition, long nanos) throws InterruptedException {
+    long await(StackCondition condition, long nanos) throws InterruptedException {
         if (!device.loopback().isEmpty()) {
             device.loopback().deliverTo(host.input());
             activity.signalAll();
@@ -148,11 +149,7 @@ final class StackLock {
         }
         wake(timer.advanceWakeup(lockedAt), hasOutput());
         try {
-            if (nanos != Deadline.UNLIMITED) {
-                return condition.awaitNanos(nanos);
-            }
-            condition.await();
-            return nanos;
+            return condition.await(nanos);
         } finally {
             haltUnlessSurvivor();
             advanceTime();
@@ -184,10 +181,12 @@ final class StackLock {
         survivors = allowed;
     }
 
-    /** Never returns in a thread that {@link #haltThreadsExcept} has excluded. */
+    /** Never returns in a thread that {@link #haltThreadsExcept} has excluded, unless it is doing a worker's duty. */
     void haltUnlessSurvivor() {
         Predicate<Thread> allowed = survivors;
-        if (allowed == null || allowed.test(Thread.currentThread())) {
+        if (allowed == null
+                || allowed.test(Thread.currentThread())
+                || device.callerRuns().isProcessing()) {
             return;
         }
         while (mutex.isHeldByCurrentThread()) {

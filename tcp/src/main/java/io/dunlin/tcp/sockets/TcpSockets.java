@@ -23,7 +23,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.locks.Condition;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -276,7 +275,7 @@ public final class TcpSockets {
         if (seconds < 0) {
             return;
         }
-        Condition changed = host.newCondition();
+        StackCondition changed = host.newCondition();
         connection.onChange(changed::signalAll);
         Deadline deadline = host.deadline(Duration.ofSeconds(seconds));
         try {

@@ -150,8 +150,10 @@ public final class MemoryDevice implements PacketDevice {
      * those passed to {@link #write}. Closing this device also closes the delegate.
      */
     public void handOver(PacketDevice other) {
-        other.signalTo(() -> worker.raise());
-        delegate = other;
+        synchronized (writeLock) {
+            other.signalTo(worker);
+            delegate = other;
+        }
         if (closed) {
             other.close();
         }
@@ -188,7 +190,13 @@ public final class MemoryDevice implements PacketDevice {
 
     @Override
     public void signalTo(Signal signal) {
-        worker = signal;
+        synchronized (writeLock) {
+            worker = signal;
+            PacketDevice other = delegate;
+            if (other != null) {
+                other.signalTo(signal);
+            }
+        }
     }
 
     @Override

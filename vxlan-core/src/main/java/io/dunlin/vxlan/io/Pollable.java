@@ -13,8 +13,8 @@ public interface Pollable {
 
     /**
      * Sets the wakeup signal to raise when this packet source becomes ready. Sources with a file descriptor ignore the
-     * signal. The thread that adds the source to a poller calls this method once, before the first call to
-     * {@link #isReady}.
+     * signal. The thread that adds the source to a poller calls this method before the first call to
+     * {@link #isReady}. A later call replaces the signal.
      */
     void signalTo(Signal signal);
 }

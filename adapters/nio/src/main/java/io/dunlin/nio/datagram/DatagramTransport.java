@@ -27,7 +27,7 @@ final class DatagramTransport {
     private static final int MAX_DISCARDED = 4096;
 
     private final DatagramChannel host;
-    private final Readiness readiness = new Readiness();
+    private final Readiness readiness;
     private final DatagramBinding binding;
 
     /** Orders the calls of {@link Readiness#publish}. May be acquired while holding the socket stack's lock. */
@@ -47,6 +47,7 @@ final class DatagramTransport {
 
     DatagramTransport(Routing routing, DatagramChannel host, boolean isIpv4Only) {
         this.host = host;
+        this.readiness = new Readiness(routing.sockets().callerRuns());
         this.binding = new DatagramBinding(routing, host, isIpv4Only, readiness, this::publish);
         publish();
     }

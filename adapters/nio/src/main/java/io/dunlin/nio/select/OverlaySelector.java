@@ -1,5 +1,6 @@
 package io.dunlin.nio.select;
 
+import io.dunlin.tcp.sockets.CallerRuns;
 import java.io.IOException;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
@@ -42,7 +43,7 @@ public final class OverlaySelector extends AbstractSelector {
     private final Set<SelectionKey> keysView = Collections.unmodifiableSet(keys);
     private final SelectedKeys selectedKeys = new SelectedKeys();
     private final KeyQueue queue = new KeyQueue();
-    private final Sleeper sleeper = new Sleeper();
+    private final Sleeper sleeper;
     private final AtomicBoolean isWakeupPending = new AtomicBoolean();
     private final Consumer<OverlayKey> overlayCollector = this::collectOverlay;
     private final Consumer<SelectionKey> hostCollector = this::collectHost;
@@ -53,8 +54,9 @@ public final class OverlaySelector extends AbstractSelector {
     private boolean isSelecting;
 
     /** Creates a selector that owns the given JDK selector. */
-    public OverlaySelector(SelectorProvider provider, Selector host) {
+    public OverlaySelector(SelectorProvider provider, Selector host, CallerRuns callerRuns) {
         super(provider);
+        this.sleeper = new Sleeper(callerRuns);
         this.host = host;
         this.hostKeys = host.keys();
     }

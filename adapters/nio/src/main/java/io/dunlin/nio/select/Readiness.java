@@ -1,5 +1,6 @@
 package io.dunlin.nio.select;
 
+import io.dunlin.tcp.sockets.CallerRuns;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
@@ -27,6 +28,7 @@ public final class Readiness {
     private static final int INPUT = SelectionKey.OP_READ | SelectionKey.OP_ACCEPT;
     private static final OverlayKey[] NO_KEYS = {};
 
+    private final CallerRuns callerRuns;
     private final Object lock = new Object();
     private volatile int readyOps;
 
@@ -40,6 +42,10 @@ public final class Readiness {
 
     /** Counts the changes to the host channel and its mask, so that a thread that is about to sleep can detect one. */
     private volatile int hostChanges;
+
+    public Readiness(CallerRuns callerRuns) {
+        this.callerRuns = callerRuns;
+    }
 
     /**
      * Sets the operations that are ready on the overlay, as {@link SelectionKey} bits. They stay ready until the next
@@ -138,7 +144,7 @@ public final class Readiness {
         boolean isInput = (op & INPUT) != 0;
         Sleeper sleeper = isInput ? reader : writer;
         if (sleeper == null) {
-            sleeper = new Sleeper();
+            sleeper = new Sleeper(callerRuns);
             synchronized (lock) {
                 if (isInput) {
                     reader = sleeper;

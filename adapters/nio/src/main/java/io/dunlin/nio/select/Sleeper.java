@@ -1,17 +1,20 @@
 package io.dunlin.nio.select;
 
+import io.dunlin.tcp.sockets.CallerRuns;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one thread sleep until another thread wakes it. The thread sleeps in a JDK selector if it also waits for host
- * channels, and otherwise parks. Waking a thread that is not asleep costs one volatile read.
+ * channels. Otherwise, it may {@linkplain CallerRuns#receiveUntil receive} the overlay's packets for a while, and then
+ * parks. Waking a thread that is not asleep costs one volatile read.
  *
  * <p>To avoid a lost wakeup, the thread calls {@link #prepare}, checks its condition, and then calls either
  * {@link #sleep} or {@link #cancel}. The other thread changes the condition before it calls {@link #wake}.
@@ -22,7 +25,13 @@ final class Sleeper {
     /** The parked thread, the selector in which the thread sleeps, or null while it is awake. */
     private final AtomicReference<@Nullable Object> target = new AtomicReference<>();
 
+    private final BooleanSupplier awakened = this::isAwake;
+    private final CallerRuns callerRuns;
     private volatile @Nullable Selector selector;
+
+    Sleeper(CallerRuns callerRuns) {
+        this.callerRuns = callerRuns;
+    }
 
     /** Returns the JDK selector that was opened for this sleeper, if any. */
     @Nullable
@@ -54,22 +63,36 @@ final class Sleeper {
             if (host != null) {
                 host.select(
                         onReady, nanos == Readiness.NO_TIMEOUT ? 0 : Math.max(1, Math.ceilDiv(nanos, NANOS_PER_MILLI)));
-            } else if (nanos == Readiness.NO_TIMEOUT) {
-                LockSupport.park(this);
             } else {
-                LockSupport.parkNanos(this, nanos);
+                park(callerRuns.receiveUntil(awakened, nanos, true));
             }
         } finally {
             cancel();
         }
     }
 
+    private boolean isAwake() {
+        return target.get() == null;
+    }
+
+    private void park(long nanos) {
+        if (isAwake()) {
+            return; // The thread has woken itself, or has used its permit while it waited for a lock of the data path.
+        }
+        if (nanos == Readiness.NO_TIMEOUT) {
+            LockSupport.park(this);
+        } else {
+            LockSupport.parkNanos(this, nanos);
+        }
+    }
+
     void wake() {
-        if (target.get() == null) {
+        if (isAwake()) {
             return;
         }
         Object sleeping = target.getAndSet(null);
-        if (sleeping instanceof Thread thread) {
+        if (sleeping instanceof Thread thread && !thread.equals(Thread.currentThread())) {
+            callerRuns.wake(thread);
             LockSupport.unpark(thread);
         } else if (sleeping instanceof Selector host) {
             host.wakeup();

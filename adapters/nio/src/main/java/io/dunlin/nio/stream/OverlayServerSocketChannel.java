@@ -43,8 +43,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
 
     private final Routing routing;
     private final @Nullable ProtocolFamily family;
-    private final Readiness readiness = new Readiness();
-    private final BlockingRules blocking = new BlockingRules(this, readiness);
+    private final Readiness readiness;
+    private final BlockingRules blocking;
     private final NonBlockingListener overlay;
     private final ExtraOptions extras = new ExtraOptions();
     private final Set<SocketOption<?>> supportedOptions;
@@ -72,6 +72,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         Addresses.requireInternet(family);
         this.routing = routing;
         this.family = family;
+        this.readiness = new Readiness(routing.sockets().callerRuns());
+        this.blocking = new BlockingRules(this, readiness);
         this.overlay = new NonBlockingListener(routing.sockets(), this::onOverlayChange);
         if (routing.hasHost()) {
             SelectorProvider jdk = routing.host();
@@ -298,7 +300,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             return null;
         }
         isHostNext = true;
-        var ofAccepted = new Readiness();
+        var ofAccepted = new Readiness(routing.sockets().callerRuns());
         NonBlockingSocket accepted = overlay.accept(ofAccepted::publish);
         return accepted == null ? null : new OverlaySocketChannel(provider(), routing, accepted, ofAccepted);
     }

@@ -40,14 +40,14 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
             throws IOException {
         super(provider);
         Addresses.requireInternet(family);
-        this.readiness = new Readiness();
+        this.readiness = new Readiness(routing.sockets().callerRuns());
         this.choice = new NetworkChoice(this, routing, family);
     }
 
     /** Wraps a connection that was accepted on the host. */
     OverlaySocketChannel(SelectorProvider provider, SocketChannel accepted, Routing routing) {
         super(provider);
-        this.readiness = new Readiness();
+        this.readiness = new Readiness(routing.sockets().callerRuns());
         this.choice = new NetworkChoice(this, new HostLink(accepted), routing);
         readiness.attachHost(accepted);
     }

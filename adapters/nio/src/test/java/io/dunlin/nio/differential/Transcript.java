@@ -114,6 +114,9 @@ final class Transcript {
     /** Returns whether a thread waits in a system call or is parked, but not merely for a lock. */
     private static boolean isBlocked(Thread thread) {
         StackTraceElement[] stack = thread.getStackTrace();
+        if (Arrays.stream(stack).anyMatch(frame -> frame.getClassName().endsWith(".EpollCalls"))) {
+            return true;
+        }
         return stack.length > 0
                 && (stack[0].isNativeMethod() || stack[0].getClassName().equals("java.lang.VirtualThread"))
                 && List.of("park", "parkNanos", "read0", "receive0", "accept", "poll", "wait")

@@ -29,8 +29,8 @@ record Background<T>(Thread thread, FutureTask<T> result) {
         return state == Thread.State.WAITING
                 || state == Thread.State.TIMED_WAITING
                 || Arrays.stream(thread.getStackTrace())
-                        .limit(1)
-                        .anyMatch(frame ->
-                                frame.isNativeMethod() && frame.getClassName().startsWith("sun.nio.ch."));
+                        .anyMatch(frame -> frame.getClassName().endsWith(".EpollCalls")
+                                || (frame.isNativeMethod()
+                                        && frame.getClassName().startsWith("sun.nio.ch.")));
     }
 }

@@ -40,10 +40,8 @@ final class TwoWorkloads implements AutoCloseable {
     private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
 
     TwoWorkloads() throws IOException {
-        node = OverlayNode.start(NodeConfig.named("host1")
-                .dataPath("127.0.161.1")
-                .underlayMtu(1500)
-                .socket(NodeConfig.SocketKind.PORTABLE));
+        node = OverlayNode.start(
+                NodeConfig.named("host1").dataPath("127.0.161.1").underlayMtu(1500));
         OverlayNetwork network = node.network(
                 NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00:1::/64"));
         appEndpoint = network.attach(EndpointSpec.named("app")

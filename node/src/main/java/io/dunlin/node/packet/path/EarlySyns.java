@@ -53,7 +53,9 @@ public final class EarlySyns implements Pollable {
     private int next;
 
     /** A table that has none of the sources, or null if there are no copies. */
-    private @Nullable ForwardingTable checked;
+    private volatile @Nullable ForwardingTable checked;
+
+    private volatile Signal worker = () -> {};
 
     private boolean hasReported;
     private long reportNanos;
@@ -89,6 +91,7 @@ public final class EarlySyns implements Pollable {
         next = (next + 1) % CAPACITY;
         if (checked == null) {
             checked = table;
+            worker.raise(); // An application thread may be running this duty, while the worker has seen a newer table.
         }
         if (!hasReported || nowNanos - reportNanos >= REPORT_INTERVAL_NANOS) {
             hasReported = true;
@@ -154,7 +157,8 @@ public final class EarlySyns implements Pollable {
     @Override
     @SuppressWarnings("ReferenceEquality") // Each change publishes a new table.
     public boolean isReady() {
-        return checked != null && checked != routes.get();
+        ForwardingTable known = checked;
+        return known != null && known != routes.get();
     }
 
     @Override
@@ -164,6 +168,6 @@ public final class EarlySyns implements Pollable {
 
     @Override
     public void signalTo(Signal signal) {
-        // The node wakes the worker after it has published a forwarding table.
+        worker = signal; // The node also wakes the worker after it has published a forwarding table.
     }
 }

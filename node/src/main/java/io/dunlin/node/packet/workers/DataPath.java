@@ -26,6 +26,7 @@ import io.dunlin.node.packet.transit.LinkInbox;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -86,11 +87,14 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
      */
     static final int FULL_BATCH_BYTES = 400 << 10;
 
+    private static final String UNDERLAY = "underlay socket";
+
     private final int number;
     private final UdpBatchSocket underlay;
     private final AtomicReference<ForwardingTable> table;
     private final LongSupplier nanoClock;
     private final Worker worker;
+    private final @Nullable CallerPaths callers;
     private final PacketBatch outboundBatch;
     private final PacketBatch inboundBatch = new PacketBatch(SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
     private final EspContexts esp = new EspContexts();
@@ -114,6 +118,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
      * @param underlay the socket, which this object takes ownership of
      * @param translated the same socket, as the packet paths use it
      * @param poller the poller, which this object takes ownership of
+     * @param callers shares the duties with application threads, or null
      * @param table the forwarding table, published with release semantics and read with acquire semantics once per
      *     batch
      * @param services the load-balancing state that all workers share
@@ -125,6 +130,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
             StandInSocket translated,
             PathTable paths,
             Poller poller,
+            @Nullable CallerPaths callers,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
             NodeDns names,
@@ -134,6 +140,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
             throws IOException {
         this.number = number;
         this.underlay = underlay;
+        this.callers = callers;
         this.table = table;
         this.nanoClock = nanoClock;
         boolean isLinux = underlay instanceof LinuxUdpSocket;
@@ -169,16 +176,12 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
         worker.start();
         try {
-            worker.add("underlay socket", underlay, batchedDuty(inboundBatch, now -> {
-                try {
-                    return inbound.run(table.getAcquire(), trace, now);
-                } catch (IOException e) {
-                    // The worker stops polling a failed socket, so this error is reported only once. Raise an alarm to
-                    // keep it visible.
-                    errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
-                    throw e;
-                }
-            }));
+            Poller.Duty receive = batchedDuty(inboundBatch, now -> receive(now, errors));
+            if (callers == null) {
+                worker.add(UNDERLAY, underlay, receive);
+            } else {
+                callers.addSocket(worker, UNDERLAY, underlay, receive);
+            }
             worker.add(
                     "links",
                     linkInbox,
@@ -189,6 +192,17 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
                     batchedDuty(inboundBatch, now -> inbound.run(earlySyns, table.getAcquire(), trace, now)));
         } catch (IOException | RuntimeException e) {
             close();
+            throw e;
+        }
+    }
+
+    private int receive(long nowNanos, ErrorLog errors) throws IOException {
+        try {
+            return inbound.run(table.getAcquire(), trace, nowNanos);
+        } catch (IOException e) {
+            // The worker stops polling a failed socket, so this error is reported only once. Raise an alarm to keep it
+            // visible.
+            errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
             throw e;
         }
     }
@@ -294,10 +308,11 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     /** Starts reading packets from this worker's queue of the device. */
     void register(PacketDevice device, String endpoint, int vni) throws IOException {
         PacketDevice queue = device.queue(number);
-        worker.add(
-                "endpoint \"" + endpoint + "\"",
-                queue,
-                batchedDuty(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
+        Poller.Duty send = batchedDuty(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now));
+        worker.add("endpoint \"" + endpoint + "\"", queue, send);
+        if (callers != null && queue instanceof MemoryDevice) {
+            callers.addDevice(worker, queue, send);
+        }
     }
 
     /** Stops reading from the device. When this method returns, all batches that started earlier have completed. */

@@ -24,6 +24,7 @@ import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -53,6 +54,7 @@ public final class DataPaths implements AutoCloseable {
     private static final int MAX_TTL = 255;
 
     private final List<DataPath> all;
+    private final @Nullable CallerPaths callers;
     private final FlowTable flows;
     private final String socketKind;
     private final int port;
@@ -62,6 +64,7 @@ public final class DataPaths implements AutoCloseable {
 
     private DataPaths(
             List<DataPath> all,
+            @Nullable CallerPaths callers,
             ServiceFlows services,
             PathTable paths,
             ExtraSockets extraSockets,
@@ -73,6 +76,7 @@ public final class DataPaths implements AutoCloseable {
         this.extraSockets = extraSockets;
         this.port = port;
         this.all = all;
+        this.callers = callers;
         this.flows = services.flows();
         String kind = all.getFirst().socket().kind();
         this.socketKind = remark.isEmpty() ? kind : kind + ": " + remark;
@@ -103,7 +107,11 @@ public final class DataPaths implements AutoCloseable {
         int port = sockets.getFirst().localAddress().getPort();
         var started = new ArrayList<DataPath>(workers);
         var pathTable = new PathTable(StandInAddress.of(config.name()).low());
+        CallerPaths callers = null;
         try {
+            if (sockets.getFirst() instanceof LinuxUdpSocket) {
+                callers = new CallerPaths(new Leader(platform.openPoller(), env.nanoClock(), env.errors()));
+            }
             while (!sockets.isEmpty()) {
                 started.add(new DataPath(
                         config.name(),
@@ -112,6 +120,7 @@ public final class DataPaths implements AutoCloseable {
                         new StandInSocket(sockets.getFirst(), standIns, config.port()),
                         pathTable,
                         platform.openPoller(),
+                        callers,
                         table,
                         services,
                         names,
@@ -121,13 +130,13 @@ public final class DataPaths implements AutoCloseable {
                 sockets.removeFirst(); // the data path now owns the socket
             }
         } catch (IOException | RuntimeException e) {
-            started.forEach(DataPath::close);
+            close(callers, started);
             sockets.forEach(UdpBatchSocket::close);
             throw e;
         }
         List<DataPath> all = List.copyOf(started);
         var extraSockets = new ExtraSockets(all, platform, config.offloads());
-        var paths = new DataPaths(all, services, pathTable, extraSockets, standIns, port, platform.remark());
+        var paths = new DataPaths(all, callers, services, pathTable, extraSockets, standIns, port, platform.remark());
         LOG.info(
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
@@ -297,7 +306,14 @@ public final class DataPaths implements AutoCloseable {
 
     @Override
     public void close() {
-        all.forEach(DataPath::close);
+        close(callers, all);
         extraSockets.close();
+    }
+
+    private static void close(@Nullable CallerPaths callers, List<DataPath> paths) {
+        if (callers != null) {
+            callers.close();
+        }
+        paths.forEach(DataPath::close);
     }
 }

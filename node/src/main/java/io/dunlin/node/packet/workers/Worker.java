@@ -17,6 +17,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,6 +25,9 @@ import java.util.function.LongSupplier;
  * packet batches from each one that is ready. It blocks when idle, except while {@linkplain BusyPolling busy polling}.
  * Other threads submit tasks, which run between two batches. When {@link #call} returns, all batches that started
  * earlier have therefore completed.
+ *
+ * <p>While the worker's thread waits, another thread {@linkplain #tryRun may run a duty}. A lock admits one thread at a
+ * time, so what is described as confined to the worker's thread still has a single writer.
  */
 final class Worker implements AutoCloseable {
     private static final long NO_TIMEOUT = -1;
@@ -45,11 +49,17 @@ final class Worker implements AutoCloseable {
     private final Thread thread;
     private final Tasks tasks = new Tasks();
 
-    // Confined to the worker's thread.
+    /** Held while a duty, an alarm or a task runs, and never while waiting for a source. */
+    private final ReentrantLock running = new ReentrantLock();
+
+    // Written by the worker's thread while it holds that lock.
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final BusyPolling busyPolling = new BusyPolling();
     private Alarm[] alarms;
     private boolean stopped;
+
+    // Confined to the worker's thread.
+    private final BusyPolling busyPolling = new BusyPolling();
+    private long nextTimeout;
 
     /**
      * Creates a worker without starting its thread.
@@ -120,6 +130,43 @@ final class Worker implements AutoCloseable {
 
     boolean isCurrentThread() {
         return Thread.currentThread().equals(thread);
+    }
+
+    /** Returns the signal that the worker has given to its in-memory sources. */
+    Signal signal() {
+        return poller;
+    }
+
+    boolean isRunByCurrentThread() {
+        return running.isHeldByCurrentThread();
+    }
+
+    /**
+     * Runs the duty of a registered source on the calling thread, unless another duty is running. Does not wait.
+     *
+     * @return false if the duty did not run or failed, so that the caller must leave the source to the worker
+     */
+    boolean tryRun(Pollable source, Poller.Duty duty) {
+        if (running.isLocked() || !running.tryLock()) {
+            return false;
+        }
+        try {
+            if (stopped || !watched.contains(source)) {
+                return false;
+            }
+            long now = nanoClock.getAsLong();
+            long timeout = timeout(now);
+            duty.run(now);
+            if (timeout(now) != timeout) {
+                wake();
+            }
+            return true;
+        } catch (IOException | RuntimeException | Error e) {
+            errors.record("worker", e);
+            return false;
+        } finally {
+            running.unlock();
+        }
     }
 
     private void unregister(Pollable source) throws IOException {
@@ -209,7 +256,17 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(timeout());
+            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(nextTimeout);
+            runCycle(ready);
+        } catch (IOException | RuntimeException | Error e) {
+            nextTimeout = 0;
+            errors.record("worker", e);
+        }
+    }
+
+    private void runCycle(int ready) {
+        running.lock();
+        try {
             long now = nanoClock.getAsLong();
             if (ready == 0) {
                 busyPolling.onIdle(now);
@@ -220,8 +277,9 @@ final class Worker implements AutoCloseable {
             for (int i = 0; i < ready; i++) {
                 run(poller.ready(i), now);
             }
-        } catch (IOException | RuntimeException | Error e) {
-            errors.record("worker", e);
+            nextTimeout = timeout(nanoClock.getAsLong());
+        } finally {
+            running.unlock();
         }
     }
 
@@ -250,11 +308,11 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    private long timeout() {
+    private long timeout(long now) {
         long timeout = NO_TIMEOUT;
         for (Alarm alarm : alarms) {
             if (alarm.isSet()) {
-                long left = Math.max(0, alarm.dueNanos() - nanoClock.getAsLong());
+                long left = Math.max(0, alarm.dueNanos() - now);
                 timeout = timeout == NO_TIMEOUT ? left : Math.min(timeout, left);
             }
         }

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 
 /**
  * An event loop that is part of a worker's duty cycle, and serves published TCP ports on Linux (docs/adr/0055). A round
- * of requests takes these steps, all on the worker's thread:
+ * of requests takes these steps, all on the worker's thread unless a {@link Leader} receives the responses:
  * <ol>
  *   <li>The worker finds {@link TcpDescriptors} ready. This class calls the handler of each ready socket, which copies
  *       the client's request into its backend connection.

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -70,6 +71,9 @@ final class Steps {
 
     private static boolean isBlocked(Thread thread, boolean isVirtual) {
         StackTraceElement[] stack = thread.getStackTrace();
+        if (Arrays.stream(stack).anyMatch(frame -> frame.getClassName().endsWith(".EpollCalls"))) {
+            return true;
+        }
         return stack.length > 0
                 && List.of("park", "parkNanos", "poll", "accept", "read0", "receive0", "select", "wait")
                         .contains(stack[0].getMethodName())

@@ -8,6 +8,7 @@ final class EpollCalls {
     static final int EPOLL_CTL_MOD = 3;
     static final int EPOLLIN = 1;
     static final int EPOLLOUT = 4;
+    static final int EPOLLEXCLUSIVE = 1 << 28;
     static final int EPOLLET = 1 << 31;
 
     // struct epoll_event { uint32_t events; uint64_t data; } is packed only on x86-64 (linux/eventpoll.h,

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * correct only if every publisher issues a full fence before that read. Also, a raise before the flag is set would be
  * lost if the worker has no in-memory state to recheck.
  *
+ * <p>If a {@link LinuxUdpSocket} is registered with several pollers, a datagram may wake only the first one that is
+ * waiting ({@code EPOLLEXCLUSIVE}). The later ones then do not report it.
+ *
  * <p>{@link #poll} does not allocate. It blocks in native code, so it must run on a platform thread.
  */
 public final class EpollPoller implements Poller {
@@ -119,7 +122,8 @@ public final class EpollPoller implements Poller {
         if (source.descriptor() == Pollable.NO_DESCRIPTOR) {
             source.signalTo(this);
         } else {
-            watch(source.descriptor(), EpollCalls.EPOLLIN, slot);
+            int exclusive = source instanceof LinuxUdpSocket ? EpollCalls.EPOLLEXCLUSIVE : 0;
+            watch(source.descriptor(), EpollCalls.EPOLLIN | exclusive, slot);
         }
         sources[slot] = source;
         duties[slot] = duty;

@@ -1,0 +1,175 @@
+package io.dunlin.node.packet.workers;
+
+import io.dunlin.tcp.sockets.CallerRuns;
+import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.io.Poller;
+import io.dunlin.vxlan.io.Signal;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets application threads run the workers' duties while a node's traffic is light (docs/adr/0071). A thread that has
+ * written a small message sends it, and a thread that waits for one receives it as the {@link Leader}. Heavier traffic
+ * stays with the workers, which batch it and run beside the application. Thread-safe.
+ *
+ * <p>Virtual threads never take part: a wait in native code would pin the carrier, and one that is descheduled in a
+ * duty would stop the data path.
+ */
+final class CallerPaths implements AutoCloseable {
+    /** The traffic is light if the last batch from the underlay had at most this many datagrams. */
+    static final int LIGHT_BATCH = 3;
+
+    /** The size of the largest write that its thread sends, in bytes. It fills a light batch. */
+    static final int SMALL_WRITE = 4096;
+
+    /** The writes that callers may send after a light batch. Further ones form a stream, which is cheaper in batches. */
+    static final int SENDS_PER_BATCH = 2;
+
+    private final Leader leader;
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
+
+    // These only choose who does the work, so a lost update is harmless.
+    private volatile boolean isLight = true;
+    private volatile int sendsLeft = SENDS_PER_BATCH;
+
+    /** Creates an instance that takes ownership of the leader's role. */
+    CallerPaths(Leader leader) {
+        this.leader = leader;
+    }
+
+    /** Registers an underlay socket with the leader, and then with its worker. */
+    void addSocket(Worker worker, String description, Pollable socket, Poller.Duty receive) throws IOException {
+        var shared = new SharedSocket(worker, socket, now -> observe(receive.run(now)));
+        workers.add(worker);
+        leader.add(socket, shared::receiveAsLeader);
+        worker.add(description, socket, shared.receive);
+        worker.add(description, shared, shared::receiveHandedBack);
+    }
+
+    private int observe(int datagrams) {
+        boolean isSmall = datagrams <= LIGHT_BATCH;
+        int sends = isSmall ? SENDS_PER_BATCH : 0;
+        // All workers pass through here, so they avoid writing to the shared cache line.
+        if (datagrams > 0 && (isLight != isSmall || sendsLeft != sends)) {
+            isLight = isSmall;
+            sendsLeft = sends;
+        }
+        return datagrams;
+    }
+
+    /** Offers the duty of an in-memory device, which is registered with the worker, to its socket stack. */
+    void addDevice(Worker worker, Pollable device, Poller.Duty send) {
+        device.signalTo(new SharedDevice(worker, device, send));
+    }
+
+    @Override
+    public void close() {
+        leader.close();
+    }
+
+    /**
+     * A socket that the leader and a worker share. The kernel does not tell the worker about a datagram for which it has
+     * woken the leader. If the leader cannot receive it, this object becomes ready in the socket's place.
+     */
+    private final class SharedSocket implements Pollable {
+        private final Worker worker;
+        private final Pollable socket;
+        private final Poller.Duty receive;
+        private volatile boolean isHandedBack;
+
+        SharedSocket(Worker worker, Pollable socket, Poller.Duty receive) {
+            this.worker = worker;
+            this.socket = socket;
+            this.receive = receive;
+        }
+
+        int receiveAsLeader(long nowNanos) {
+            boolean isDrained = false;
+            try {
+                isDrained = worker.tryRun(socket, receive) && isLight;
+                return 0;
+            } finally {
+                if (!isDrained) {
+                    isHandedBack = true;
+                    worker.wake();
+                }
+            }
+        }
+
+        int receiveHandedBack(long nowNanos) throws IOException {
+            isHandedBack = false;
+            int datagrams = receive.run(nowNanos);
+            if (datagrams > LIGHT_BATCH) {
+                isHandedBack = true; // The batch may have been full.
+            }
+            return datagrams;
+        }
+
+        @Override
+        public int descriptor() {
+            return NO_DESCRIPTOR;
+        }
+
+        @Override
+        public boolean isReady() {
+            return isHandedBack;
+        }
+
+        @Override
+        public void signalTo(Signal signal) {
+            // The leader wakes the worker itself.
+        }
+    }
+
+    /** The signal of one in-memory device, and its socket stack's access to the data path. */
+    private final class SharedDevice implements Signal, CallerRuns {
+        private final Worker worker;
+        private final Pollable device;
+        private final Poller.Duty send;
+
+        SharedDevice(Worker worker, Pollable device, Poller.Duty send) {
+            this.worker = worker;
+            this.device = device;
+            this.send = send;
+        }
+
+        @Override
+        public void raise() {
+            worker.signal().raise();
+        }
+
+        @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate") // see the field
+        public boolean trySend(long written) {
+            if (written > SMALL_WRITE
+                    || sendsLeft <= 0
+                    || Thread.currentThread().isVirtual()) {
+                return false;
+            }
+            sendsLeft--;
+            return worker.tryRun(device, send) && !device.isReady();
+        }
+
+        @Override
+        public boolean mayReceive() {
+            return isLight && leader.isVacant() && !Thread.currentThread().isVirtual();
+        }
+
+        @Override
+        public long receiveUntil(BooleanSupplier isDone, long nanos, boolean isInterruptible) {
+            return mayReceive() ? leader.lead(isDone, nanos, isInterruptible) : nanos;
+        }
+
+        @Override
+        public void wake(Thread thread) {
+            leader.wake(thread);
+        }
+
+        @Override
+        public boolean isProcessing() {
+            return workers.stream().anyMatch(Worker::isRunByCurrentThread);
+        }
+    }
+}
