@@ -1,5 +1,5 @@
-# A training run for the JVM's class caches. Sourced by ./overlay-node and packaging/record-classes, which set $jdk, $jar
-# and $jvm_flags.
+# A training run for the JVM's class caches. Sourced by ./overlay-node, packaging/record-classes and the lab, which set
+# $jdk, $jar and $jvm_flags.
 # shellcheck disable=SC2154 # The caller sets these variables.
 
 # rehearse node|manager FLAG... runs a node with additional JVM flags until it is warm; a manager then initializes a swarm.
@@ -37,4 +37,13 @@ YAML
     kill $pid 2>/dev/null || true
     wait $pid || true
     rm -rf "$directory"
+}
+
+# make_cache node|manager writes an ahead-of-time cache into the checkout $home. A missing cache only slows the start, so
+# failures are ignored. The cache holds no method profiles (docs/adr/0013).
+make_cache() {
+    local made=$home/cli/target/$1.aot
+    rm -f "$made"
+    rehearse "$1" -XX:-AOTRecordTraining -XX:AOTCacheOutput="$made.new"
+    mv "$made.new" "$made" 2>/dev/null || true
 }

@@ -34,6 +34,13 @@ def checkout(directory: pathlib.Path = HOME) -> list[str]:
 
 
 @functools.cache
+def benchmarks_jdk() -> str:
+    """Rebuilds the module `benchmarks` if its sources have changed, and returns the directory of the JDK that runs it."""
+    script = 'home=$1 program=benchmarks/lab module=benchmarks jar=$1/benchmarks/target/benchmarks.jar; . "$home/tools/launch.bash"; prepare; echo "$jdk"'
+    return run("bash", "-euc", script, "benchmarks", str(HOME), timeout=900).strip()
+
+
+@functools.cache
 def earlier(version: str) -> list[str]:
     """Returns the command that runs the overlay-node of a stored release, of another checkout, or of a Git commit."""
     if (HOME / "testing/compatibility/programs" / version / "cli.jar").is_file():

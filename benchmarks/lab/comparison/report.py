@@ -22,15 +22,18 @@ Record = dict[str, Any]
 
 
 def record(rows: list[Row], samples: list[dict[str, list[Sample]]], settings: Settings, schedule: Schedule) -> Record:
-    model = re.search(r"model name\s*:\s*(.*)", pathlib.Path("/proc/cpuinfo").read_text())
     commit = run("sh", "-c", 'git -C "$0" describe --always --dirty', str(programs.HOME), check=False).strip()
     return {
         "date": datetime.date.today().isoformat(), "commit": commit or "unknown", "peers": programs.peer_versions(),
-        "machine": {"processor": model[1] if model else platform.machine(), "cores": os.cpu_count(), "linux": platform.release()},
-        "rounds": schedule.rounds, "seconds": schedule.seconds, "warm": schedule.warms_up, "restarted": schedule.restarts,
+        "machine": this_machine(), "rounds": schedule.rounds, "seconds": schedule.seconds, "warm": schedule.warms_up, "restarted": schedule.restarts,
         "pinned": settings.pin, "before": settings.before, "dataPath": settings.data_path,
         "rows": [row_record(row, own, settings) for row, own in zip(rows, samples)],
     }
+
+
+def this_machine() -> Record:
+    model = re.search(r"model name\s*:\s*(.*)", pathlib.Path("/proc/cpuinfo").read_text())
+    return {"processor": model[1] if model else platform.machine(), "cores": os.cpu_count(), "linux": platform.release()}
 
 
 def row_record(row: Row, samples: dict[str, list[Sample]], settings: Settings) -> Record:
@@ -135,13 +138,3 @@ def conditions(run_record: Record) -> str:
     if not run_record["warm"]:
         lines.append("The nodes were not warm: these figures only show that the measurements work.")
     return "\n".join(lines)
-
-
-def replace_table(page: pathlib.Path, replacement: str) -> None:
-    """Replaces the page's table that has the same header, and as many following paragraphs as the replacement has."""
-    header, paragraphs = replacement.split("\n")[0], replacement.count("\n\n")
-    pattern = rf"^{re.escape(header)}\n(\|.*\n)+(\n(.+\n)+){{{paragraphs}}}"
-    text, count = re.subn(pattern, lambda _: replacement + "\n", page.read_text(encoding="utf-8"), flags=re.M)
-    if count != 1:
-        raise RuntimeError(f'{page} has {count} tables with the header "{header}", expected one')
-    page.write_text(text, encoding="utf-8")
