@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the documentation linked together, and the README and the manual short. */
+/** Keeps the documentation linked together, and the README, the manual and the results short. */
 class ManualTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?!\\w+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
@@ -64,6 +64,11 @@ class ManualTest {
     @Test
     void theManualHasAtMost26000Words() {
         assertThat(manual().mapToLong(ManualTest::words).sum()).isLessThanOrEqualTo(26_000);
+    }
+
+    @Test
+    void theResultsHaveAtMost4000Words() {
+        assertThat(words(Page.read("benchmarks/RESULTS.md"))).isLessThanOrEqualTo(4_000);
     }
 
     private static Stream<Page> manual() {
