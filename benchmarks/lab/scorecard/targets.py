@@ -15,7 +15,7 @@ def at_most(limit: float, adr: int) -> Target:
 
 
 PARTS = [
-    Part("tls", "", 5, [
+    Part("tls", "--rounds 15 --starts 3 --warm-up 480", 13, [
         Figure("Kafka's producer, records/s", "kafka-produce", "agent", "tls", at_least(1, adr=71)),
         Figure("Kafka's consumer, records/s", "kafka-consume", "agent", "tls", at_least(1, adr=71)),
         Figure("gRPC, 32 at a time, calls/s", "grpc", "agent", "tls", at_least(0.95, adr=71)),
