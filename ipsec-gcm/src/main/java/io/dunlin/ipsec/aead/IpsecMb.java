@@ -1,7 +1,6 @@
 package io.dunlin.ipsec.aead;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.dunlin.vxlan.wire.Memory;
@@ -61,12 +60,7 @@ final class IpsecMb implements AeadEngine {
     }
 
     private static IpsecMbVersion version(NativeLibrary library) {
-        try {
-            return new IpsecMbVersion((int) library.link("imb_get_version", FunctionDescriptor.of(JAVA_INT))
-                    .invokeExact());
-        } catch (Throwable t) {
-            throw NativeLibrary.unexpected(t);
-        }
+        return new IpsecMbVersion((int) library.call("imb_get_version", 0));
     }
 
     @Override
@@ -188,21 +182,13 @@ final class IpsecMb implements AeadEngine {
         static final @Nullable String INIT_ERROR;
 
         static {
-            var features = LIBRARY.link("imb_get_feature_flags", FunctionDescriptor.of(JAVA_LONG));
-            var create = LIBRARY.link("alloc_mb_mgr", FunctionDescriptor.of(ADDRESS, JAVA_LONG));
-            var initialize = LIBRARY.link("init_mb_mgr_auto", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
-            var error = LIBRARY.link("imb_get_errno", FunctionDescriptor.of(JAVA_INT, ADDRESS));
-            try {
-                var manager = (MemorySegment) create.invokeExact(0L);
-                initialize.invokeExact(manager, MemorySegment.NULL);
-                int errno = (int) error.invokeExact(manager);
-                // the IMB_MGR structure is small and is intentionally never freed
-                MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE);
-                MISSES_VAES = VERSION.missesVaes((long) features.invokeExact());
-                INIT_ERROR = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
-            } catch (Throwable t) {
-                throw NativeLibrary.unexpected(t);
-            }
+            long manager = LIBRARY.call("alloc_mb_mgr", 0);
+            LIBRARY.call("init_mb_mgr_auto", manager);
+            int errno = (int) LIBRARY.call("imb_get_errno", manager);
+            // the IMB_MGR structure is small and is intentionally never freed
+            MANAGER = NativeLibrary.memory(manager, MANAGER_SIZE);
+            MISSES_VAES = VERSION.missesVaes(LIBRARY.call("imb_get_feature_flags", 0));
+            INIT_ERROR = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
         }
 
         private static final MethodHandle ENCRYPT_128 = link(GCM128_ENC, "aes_gcm_enc_128", CRYPT);

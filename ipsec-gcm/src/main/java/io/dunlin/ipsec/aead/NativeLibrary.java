@@ -1,5 +1,7 @@
 package io.dunlin.ipsec.aead;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -55,6 +57,20 @@ final class NativeLibrary {
 
     private MemorySegment find(String name) {
         return symbols.find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name));
+    }
+
+    /**
+     * Calls a set-up function with at most two integer or pointer parameters, the second of which is zero. Cast an
+     * {@code int} result. All such calls share one signature, because the JVM generates about a dozen classes for each
+     * signature, and a function ignores surplus registers (System V ABI for x86-64 section 3.2.3, AAPCS64 section 6.8).
+     */
+    long call(String name, long argument) {
+        MethodHandle function = link(name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
+        try {
+            return (long) function.invokeExact(argument, 0L);
+        } catch (Throwable t) {
+            throw unexpected(t);
+        }
     }
 
     MethodHandle link(String name, FunctionDescriptor type) {
