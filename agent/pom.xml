@@ -67,6 +67,9 @@
   <build>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>${project.basedir}/..</directory>
         <includes>
           <include>LICENSE</include>
@@ -204,8 +207,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application, and
-             adds the classes for Java 17. -->
+        <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application,
+             adds the classes for Java 17, and compiles the lambdas of the start to classes. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -232,6 +235,8 @@
                 </unzip>
                 <taskdef name="java17" classname="io.dunlin.classfiles.Java17Task" />
                 <java17 directory="${contents}" source="${java.release}" unreachable="${project.basedir}/src/main/unreachable-on-17.txt" />
+                <taskdef name="desugar" classname="io.dunlin.classfiles.DesugarTask" />
+                <desugar directory="${contents}" list="${project.basedir}/src/main/resources/start-classes.txt" />
                 <pathconvert property="packages" pathsep=" " dirsep=".">
                   <sort>
                     <dirset dir="${contents}/META-INF/dunlin-agent" includes="com/** io/** org/**" />

@@ -3,6 +3,7 @@ package io.dunlin.agent;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.instrument.Instrumentation;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleDescriptor;
@@ -121,6 +122,17 @@ public final class AgentClassLoader extends ClassLoader {
             return findClass(name);
         } catch (ClassNotFoundException _) {
             return null;
+        }
+    }
+
+    /** Reads the open jar. The inherited method would search the JDK's modules first, and open the jar again. */
+    @Override
+    public @Nullable InputStream getResourceAsStream(String name) {
+        ZipEntry entry = entry(name);
+        try {
+            return entry == null ? super.getResourceAsStream(name) : jar.getInputStream(entry);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + name + " in " + location, e);
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.function.BiFunction;
  * Puts the JVM on the overlay before {@code main} runs, and takes it off when it exits.
  *
  * <ol>
+ *   <li>If there is a second processor, a thread begins to load the {@link StartClasses}.
  *   <li>The options are parsed. A mistake ends the JVM with status 2.
  *   <li>One thread starts the {@link AgentNode}, while another prepares the {@link JvmPatches}.
  *   <li>The main thread reports what the node is waiting for, and ends the JVM with status 1 if that takes too long.
@@ -53,6 +54,7 @@ public final class Launcher {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(10);
 
     private final Instrumentation instrumentation;
+    private final JvmAccess jvm;
 
     /** The node's threads inherit this group, so that the application does not count or interrupt them as its own. */
     private final ThreadGroup threads =
@@ -65,6 +67,7 @@ public final class Launcher {
 
     private Launcher(Instrumentation instrumentation) {
         this.instrumentation = instrumentation;
+        this.jvm = new JvmAccess(instrumentation);
     }
 
     /** Returns the {@link CallerLookup} when the application can start. Otherwise, prints one message and exits. */
@@ -72,11 +75,13 @@ public final class Launcher {
             String flag, Instrumentation instrumentation) {
         PremainExit.install(instrumentation);
         try {
+            var launcher = new Launcher(instrumentation);
+            launcher.prepareJvm();
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
             IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
                     .forEach(Console::warn);
-            return new Launcher(instrumentation).start(options);
+            return launcher.start(options);
         } catch (ExecutionException
                 | IOException
                 | InterruptedException
@@ -88,10 +93,15 @@ public final class Launcher {
         }
     }
 
-    private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
-        var jvm = new JvmAccess(instrumentation);
+    private void prepareJvm() throws IOException {
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
+        if (Runtime.getRuntime().availableProcessors() > 1) {
+            newThread("dunlin-preload", StartClasses::preload).start();
+        }
+    }
+
+    private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
         var progress =
                 new Progress(Optional.of(options.timeout()), options.wording(), System::nanoTime, Console::notice);
         var node = new AgentNode(options, progress, jvm::loadModule);
