@@ -30,7 +30,8 @@ final class StartClasses {
         try {
             var _ = Class.forName(name, false, loader).getFields(); // Reflection makes the JVM verify the class.
         } catch (ClassNotFoundException | LinkageError _) {
-            // The class has been removed, or needs a newer JDK than this one. A thread that uses it gets the same error.
+            // The class has been removed, or needs a newer JDK than this one. A thread that uses it gets the same
+            // error.
         }
     }
 }

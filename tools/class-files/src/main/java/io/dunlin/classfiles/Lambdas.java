@@ -61,19 +61,22 @@ final class Lambdas {
         return site.bsm.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                 && site.bsm.getName().equals("metafactory")
                 && ((Handle) site.bsmArgs[1]).getTag() != Opcodes.H_INVOKESPECIAL
-                && !isInitializedWithImplementations(Type.getReturnType(site.desc).getInternalName());
+                && !isInitializedWithImplementations(
+                        Type.getReturnType(site.desc).getInternalName());
     }
 
     private InsnList replace(ClassNode host, InvokeDynamicInsnNode site) {
         var method = new Method(site.name, ((Type) site.bsmArgs[0]).getDescriptor());
-        var lambda = new Lambda(List.of(Type.getArgumentTypes(site.desc)), (Handle) site.bsmArgs[1], (Type) site.bsmArgs[2]);
+        var lambda =
+                new Lambda(List.of(Type.getArgumentTypes(site.desc)), (Handle) site.bsmArgs[1], (Type) site.bsmArgs[2]);
         LambdaGroup group = groups.computeIfAbsent(new Kind(Type.getReturnType(site.desc), method), this::newGroup);
         return group.add(accessible(lambda, host));
     }
 
     /** Names a group after its interface, so that the name in the list of start classes survives other changes. */
     private LambdaGroup newGroup(Kind kind) {
-        String name = packagePrefix + "Lambdas$" + kind.implemented().getInternalName().replaceFirst(".*[/$]", "");
+        String name = packagePrefix + "Lambdas$"
+                + kind.implemented().getInternalName().replaceFirst(".*[/$]", "");
         while (classes.containsKey(name) || !names.add(name)) {
             name += "$";
         }
@@ -92,7 +95,8 @@ final class Lambdas {
         boolean hasInitializer = type.methods.stream().anyMatch(method -> method.name.equals("<clinit>"));
         boolean hasDefaults = type.methods.stream()
                 .anyMatch(method -> (method.access & (Opcodes.ACC_STATIC | Opcodes.ACC_ABSTRACT)) == 0);
-        return (hasInitializer && hasDefaults) || type.interfaces.stream().anyMatch(this::isInitializedWithImplementations);
+        return (hasInitializer && hasDefaults)
+                || type.interfaces.stream().anyMatch(this::isInitializedWithImplementations);
     }
 
     /** Lets the group call a private target. Only the host changes, because Java 17 may load other copies of the rest. */
@@ -104,7 +108,9 @@ final class Lambdas {
         }
         for (MethodNode method : owner.methods) {
             if (method.name.equals(target.getName()) && method.desc.equals(target.getDesc())) {
-                if ((method.access & Opcodes.ACC_SYNTHETIC) != 0 && owner.equals(host) && !isOverridable(host, method)) {
+                if ((method.access & Opcodes.ACC_SYNTHETIC) != 0
+                        && owner.equals(host)
+                        && !isOverridable(host, method)) {
                     method.access = method.access & ~Opcodes.ACC_PRIVATE | packageAccess(host);
                 } else if ((method.access & Opcodes.ACC_PRIVATE) != 0) {
                     return new Lambda(lambda.captured(), addAccessor(lambda, host), lambda.dynamicType());

@@ -67,7 +67,8 @@ class DesugarTaskTest {
         for (Class<?> type : SCENARIOS) {
             Fixtures.copy(type, hidden, SUFFIX);
         }
-        Path list = Files.write(directory.resolve("list"), listed.stream().map(Class::getName).toList());
+        Path list = Files.write(
+                directory.resolve("list"), listed.stream().map(Class::getName).toList());
         var task = new DesugarTask();
         task.setDirectory(directory.toFile());
         task.setList(list.toFile());
@@ -82,7 +83,9 @@ class DesugarTaskTest {
                 return defineClass(name, classFile, 0, classFile.length);
             }
         };
-        Object scenarios = loader.loadClass(LambdaScenarios.class.getName()).getConstructor().newInstance();
+        Object scenarios = loader.loadClass(LambdaScenarios.class.getName())
+                .getConstructor()
+                .newInstance();
         return ((Callable<?>) scenarios).call();
     }
 

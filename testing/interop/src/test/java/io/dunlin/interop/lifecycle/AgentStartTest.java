@@ -33,7 +33,8 @@ class AgentStartTest {
     void theClassesOfAStartAreListedAndTheirLambdasAreCompiled() throws IOException {
         assumeTrue(Jdk.TESTED.feature() >= 25, "older JDKs load other classes");
         List<String> loaded = classesBeforeMain();
-        List<String> needed = loaded.stream().filter(name -> !name.contains("/")).toList();
+        List<String> needed =
+                loaded.stream().filter(name -> !name.contains("/")).toList();
         List<String> lines = Files.readAllLines(LIST);
         var recorded = new ArrayList<>(lines.subList(0, 1));
         recorded.addAll(needed);
