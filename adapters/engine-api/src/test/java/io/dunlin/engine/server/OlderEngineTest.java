@@ -84,7 +84,7 @@ class OlderEngineTest {
             46 | POST   | /containers/create                 | TmpfsOptions     | {'HostConfig':{'Mounts':[{'TmpfsOptions':{'Options':[['exec']]}}]}}
             46 | POST   | /images/example.com/a/push?platform=x | platform      | {}
             48 | POST   | /containers/create                 | GwPriority       | {'NetworkingConfig':{'EndpointsConfig':{'bridge':{'GwPriority':1}}}}
-            48 | POST   | /networks/a/connect                | GwPriority       | {'EndpointConfig':{'GwPriority':1}}
+            48 | POST   | /networks/local-net/connect        | GwPriority       | {'EndpointConfig':{'GwPriority':1}}
             48 | POST   | /networks/create                   | EnableIPv4       | {'Name':'a','EnableIPv4':false}
             48 | POST   | /build/prune?reserved-space=5      | reserved-space   | {}
             48 | POST   | /images/load?platform=x            | platform         | {}
