@@ -3,6 +3,7 @@ package io.dunlin.agent.launch;
 import io.dunlin.agent.log.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -20,7 +21,7 @@ final class StartClasses {
         try (InputStream in = Objects.requireNonNull(loader.getResourceAsStream(LIST), LIST)) {
             String list = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             list.lines().filter(line -> !line.startsWith("#")).forEach(name -> link(name, loader));
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
             // The start does not depend on this thread, and reports such a failure itself if it is affected.
             Console.log(Console.Level.DEBUG, "cannot preload the agent's classes", e);
         }

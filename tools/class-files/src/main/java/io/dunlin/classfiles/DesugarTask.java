@@ -1,5 +1,9 @@
 package io.dunlin.classfiles;
 
+import static io.dunlin.classfiles.Java17Task.HIDDEN;
+import static io.dunlin.classfiles.Java17Task.OURS;
+import static io.dunlin.classfiles.Java17Task.SUFFIX;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,12 +26,6 @@ import org.objectweb.asm.tree.ClassNode;
  * stay as they are. They do not depend on this step, because a class changes only for the sake of its own lambdas.
  */
 public final class DesugarTask {
-    // The layout that AgentClassLoader reads.
-    private static final String HIDDEN = "META-INF/dunlin-agent/";
-    private static final String SUFFIX = ".class.data";
-
-    private static final String OURS = "io/dunlin/";
-
     private Path directory = Path.of("");
     private Path list = Path.of("");
 

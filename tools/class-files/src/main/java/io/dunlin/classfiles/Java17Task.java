@@ -25,12 +25,12 @@ import java.util.stream.Stream;
  */
 public final class Java17Task {
     private static final int RELEASE = 17;
-    private static final String OURS = "io/dunlin/";
+    static final String OURS = "io/dunlin/";
 
     // The layout that AgentClassLoader reads.
-    private static final String HIDDEN = "META-INF/dunlin-agent/";
+    static final String HIDDEN = "META-INF/dunlin-agent/";
     private static final String COPIES = HIDDEN + RELEASE + "/";
-    private static final String SUFFIX = ".class.data";
+    static final String SUFFIX = ".class.data";
 
     private final Map<String, byte[]> classes = new TreeMap<>();
     private final Map<String, byte[]> copies = new HashMap<>();

@@ -23,11 +23,15 @@ record Lambda(List<Type> captured, Handle target, Type dynamicType) {
         return type.getSort() >= Type.ARRAY;
     }
 
+    boolean hasReceiver() {
+        return target.getTag() == Opcodes.H_INVOKEVIRTUAL || target.getTag() == Opcodes.H_INVOKEINTERFACE;
+    }
+
     /** Returns the type of a static method that is equivalent to the target. */
     Type targetType() {
         Type owner = Type.getObjectType(target.getOwner());
         var parameters = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
-        if (target.getTag() == Opcodes.H_INVOKEVIRTUAL || target.getTag() == Opcodes.H_INVOKEINTERFACE) {
+        if (hasReceiver()) {
             parameters.add(0, owner);
         }
         Type result = target.getTag() == Opcodes.H_NEWINVOKESPECIAL ? owner : Type.getReturnType(target.getDesc());
@@ -48,8 +52,12 @@ record Lambda(List<Type> captured, Handle target, Type dynamicType) {
                     loadCaptured.accept(i);
                     convert(code, captured.get(i), parameters[i]);
                 } else {
+                    Type declared = dynamicType.getArgumentTypes()[argument];
                     code.loadArg(argument);
-                    convert(code, dynamicType.getArgumentTypes()[argument], parameters[i]);
+                    if (isReference(declared) && !declared.equals(parameters[i])) {
+                        convert(code, OBJECT, declared); // An unchecked call can pass another type.
+                    }
+                    convert(code, declared, parameters[i]);
                 }
             }
         });

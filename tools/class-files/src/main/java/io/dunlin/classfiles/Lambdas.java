@@ -124,15 +124,28 @@ final class Lambdas {
         return (method.access & Opcodes.ACC_STATIC) == 0 && (owner.access & Opcodes.ACC_FINAL) == 0;
     }
 
+    /**
+     * An instance method of the host gets an accessor that is not static either. A static one would wait until the host
+     * is initialized, even if the initializer waits for the lambda.
+     */
     private static Handle addAccessor(Lambda lambda, ClassNode host) {
-        int access = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | packageAccess(host);
-        String name = "access$" + host.methods.size();
-        var accessor = new Method(name, lambda.targetType().getDescriptor());
-        var code = new GeneratorAdapter(access, accessor, null, null, host);
-        lambda.writeCall(code, code::loadArgs);
+        Handle target = lambda.target();
+        boolean hasThis = lambda.hasReceiver() && target.getOwner().equals(host.name);
+        int access = (hasThis ? 0 : Opcodes.ACC_STATIC) | Opcodes.ACC_SYNTHETIC | packageAccess(host);
+        // The host's name keeps the accessor of a subtype from overriding this one.
+        String name = "access$" + host.methods.size() + "$" + host.name.replace('/', '$');
+        String descriptor = hasThis ? target.getDesc() : lambda.targetType().getDescriptor();
+        var code = new GeneratorAdapter(access, new Method(name, descriptor), null, null, host);
+        lambda.writeCall(code, () -> {
+            if (hasThis) {
+                code.loadThis();
+            }
+            code.loadArgs();
+        });
         code.returnValue();
         code.endMethod();
-        return new Handle(Opcodes.H_INVOKESTATIC, host.name, name, accessor.getDescriptor(), isInterface(host));
+        return new Handle(
+                hasThis ? target.getTag() : Opcodes.H_INVOKESTATIC, host.name, name, descriptor, isInterface(host));
     }
 
     /** The methods of an interface are either private or public. */

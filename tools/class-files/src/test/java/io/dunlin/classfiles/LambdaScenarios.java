@@ -5,6 +5,8 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +35,8 @@ public final class LambdaScenarios implements Callable<List<Object>> {
         results.add(((WithConstant) () -> 2).twice() + WithConstant.ONE.twice());
         results.add(((Supplier<String> & Serializable) () -> "serializable").get());
         results.add(new Letters().cleared());
+        results.add(SelfStarting.HAS_RUN);
+        uncheckedCall();
         return results;
     }
 
@@ -70,6 +74,16 @@ public final class LambdaScenarios implements Callable<List<Object>> {
             ((Consumer<String>) Integer::parseInt).accept("x");
         } catch (NumberFormatException e) {
             results.add(e.toString());
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private void uncheckedCall() {
+        Consumer<?> ofStrings = (Consumer<String>) results::add;
+        try {
+            ((Consumer<Object>) ofStrings).accept(1);
+        } catch (ClassCastException e) {
+            results.add("refused");
         }
     }
 
@@ -142,6 +156,22 @@ public final class LambdaScenarios implements Callable<List<Object>> {
 
         default int twice() {
             return 2 * value();
+        }
+    }
+
+    /** Its static initializer waits for a thread that runs one of its instance methods. */
+    static final class SelfStarting {
+        static final boolean HAS_RUN = new SelfStarting().runInThread();
+
+        private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+
+        private boolean runInThread() {
+            new Thread(this::run).start();
+            return hasRun.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+        }
+
+        private void run() {
+            hasRun.complete(true);
         }
     }
 
