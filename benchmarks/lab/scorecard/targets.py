@@ -24,7 +24,7 @@ PARTS = [
         Figure("Jetty in its first 10 s, requests/s", "jetty-start", "agent", "tls", at_least(0.8, adr=72)),
         Figure("Jetty, requests/s", "jetty", "agent", "tls"),
     ]),
-    Part("agent", f"{BRIEFLY} --warm-up 8 --rows start,stream,host-stream,host-connect", 3, [
+    Part("agent", f"{BRIEFLY} --warm-up 20 --rows start,stream,host-stream,host-connect", 4, [
         Figure("Time before `main`, s", "seconds", "agent", "plain", at_most(1, adr=72), subtracts=True),
         Figure("Resident memory, MB", "memory", "agent", "plain", at_most(80, adr=72), subtracts=True),
         Figure("Size of the jar, MB", "jar", "agent", None, at_most(16, adr=72)),
@@ -59,7 +59,7 @@ PARTS = [
         Figure("The same against HAProxy as a workload", "connections", "vip", "haproxy", at_least(2, adr=21)),
         Figure("The same against HAProxy in the client's namespace", "connections", "vip", "haproxy-client", at_least(2, adr=21)),
     ]),
-    Part("sockets", f"{BRIEFLY} --warm-up 8", 2.5, [
+    Part("sockets", f"{BRIEFLY} --warm-up 20", 4, [
         Figure("One stream, Gbit/s", "stream", "sockets", "device", at_least(0.9, adr=29)),
         Figure("The same against slirp4netns", "stream", "sockets", "slirp4netns", at_least(2, adr=29)),
         Figure("One stream with user-space sockets at both ends, Gbit/s", "stream", "both", "device", at_least(1.4, adr=54)),
