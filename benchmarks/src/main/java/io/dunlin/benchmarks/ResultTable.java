@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.infra.IterationParams;
@@ -23,16 +23,6 @@ import org.openjdk.jmh.runner.format.OutputFormat;
  * and records which benchmarks allocated memory unexpectedly.
  */
 final class ResultTable implements OutputFormat {
-    /** The allocation threshold, in bytes per operation. A benchmark at or below it counts as allocation-free. */
-    private static final double NEGLIGIBLE_BYTES = 0.5;
-
-    /**
-     * An upper bound on the bytes that JMH itself allocates per iteration. The profiler attributes these bytes to the
-     * benchmark's operations, which inflates the per-operation figure when a busy machine completes only a few
-     * operations.
-     */
-    private static final double HARNESS_BYTES = 16_384;
-
     private static final String ROW = "%-34s %-18s %12s %10s %10s%n";
 
     private final PrintStream out;
@@ -67,8 +57,6 @@ final class ResultTable implements OutputFormat {
     public void endBenchmark(BenchmarkResult result) {
         BenchmarkParams params = result.getParams();
         Result<?> time = result.getPrimaryResult();
-        Result<?> profiled = result.getSecondaryResults().get("gc.alloc.rate.norm");
-        double bytes = profiled == null ? Double.NaN : profiled.getScore();
         String parameters = params.getParamsKeys().stream()
                 .map(key -> key + "=" + params.getParam(key))
                 .collect(Collectors.joining(" "));
@@ -81,15 +69,22 @@ final class ResultTable implements OutputFormat {
                 parameters,
                 number(time.getScore(), "%.2f"),
                 number(time.getScoreError(), "%.2f"),
-                number(bytes, "%.1f"));
-        double operations = params.getMeasurement().getTime().convertTo(TimeUnit.NANOSECONDS) / time.getScore();
-        // If allocation was not measured, bytes is NaN and both comparisons are false, so the benchmark counts as
-        // allocating.
-        boolean isNegligible = bytes <= NEGLIGIBLE_BYTES || bytes * operations <= HARNESS_BYTES;
-        if (!mayAllocate(params) && !isNegligible) {
+                number(bytesPerOperation(result.getSecondaryResults()), "%.1f"));
+        List<Allocation> iterations = result.getIterationResults().stream()
+                .map(each -> new Allocation(
+                        bytesPerOperation(each.getSecondaryResults()),
+                        each.getMetadata().getAllOps()))
+                .toList();
+        if (!mayAllocate(params) && Allocation.recursIn(iterations)) {
             allocating.add((shown + " " + parameters).strip());
         }
         output.setLength(0);
+    }
+
+    private static double bytesPerOperation(Map<String, ?> secondaryResults) {
+        return secondaryResults.get("gc.alloc.rate.norm") instanceof Result<?> profiled
+                ? profiled.getScore()
+                : Double.NaN;
     }
 
     private static String number(double value, String format) {
