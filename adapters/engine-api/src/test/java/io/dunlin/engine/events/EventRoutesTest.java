@@ -13,6 +13,7 @@ import io.dunlin.engine.fixture.Connection;
 import io.dunlin.engine.host.EmbeddedHost;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Response;
+import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
 import io.dunlin.node.ServiceSpec;
@@ -63,7 +64,7 @@ class EventRoutesTest {
 
     /** Starts an engine that answers a request for a finished period from the past, and any other with live events. */
     private void startEngine() throws IOException {
-        api.startEngine()
+        api.startEngine(new Router()
                 .add(
                         "GET",
                         "/events",
@@ -80,7 +81,7 @@ class EventRoutesTest {
                             while (true) {
                                 out.write(Json.line(engineLive.take()));
                             }
-                        }));
+                        })));
     }
 
     private static ObjectNode local(String type, String action, Map<String, String> attributes) {
