@@ -64,30 +64,30 @@
          collector. The profiles "slow", "long" and "fuzz" use the JVM's defaults. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
 
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <docker-java.version>3.7.1</docker-java.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <microraft.version>0.9</microraft.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <okhttp.version>5.3.2</okhttp.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
@@ -99,11 +99,6 @@
         <version>${project.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.dunlin</groupId>
-        <artifactId>testkit</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>

@@ -10,9 +10,6 @@
   <artifactId>testkit</artifactId>
   <name>Dunlin: testkit</name>
   <description>Test support: a simulated underlay, network namespaces and reference packets</description>
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

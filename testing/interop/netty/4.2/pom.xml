@@ -7,7 +7,7 @@
   <packaging>pom</packaging>
   <description>Netty 4.2, for NettyCopiesTest</description>
   <properties>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
   </properties>
   <dependencies>
     <dependency>

@@ -59,6 +59,11 @@ public record Release(Path folder) {
         return Files.exists(directory) ? entries(directory) : List.of();
     }
 
+    /** Returns this release's bill of materials. */
+    public Path bom() {
+        return Path.of("boms", name() + ".xml");
+    }
+
     public Path state() {
         return folder.resolve("state");
     }

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrades a three-node swarm of a released version one node at a time, while a client requests a published port on the
@@ -96,9 +98,10 @@ class RollingUpgradeNamespaceTest {
         finish(stored);
     }
 
-    @Test
-    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks() throws IOException {
-        startNodes("0.3.0");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(String version) throws IOException {
+        startNodes(version);
         List<ServiceEntry> stored = createSwarm("manager", "--mode global --constraint node.hostname!=h3", 2);
         awaitState(ClusterState::isExtended);
         String keeper = keeperProcess();
