@@ -236,6 +236,14 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- This module has the same two files. -->
+                  <artifact>io.dunlin:cluster</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>

@@ -54,6 +54,17 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <!-- The jar includes MicroRaft, whose license requires these files. -->
+        <directory>${project.basedir}/../..</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
