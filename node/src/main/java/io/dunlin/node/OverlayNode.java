@@ -178,6 +178,11 @@ public final class OverlayNode implements AutoCloseable {
         return node.dataPaths.socketKind();
     }
 
+    /** Returns the name of the AES-GCM engine, such as {@code ipsec-mb 1.3.0}, or empty if the node has not needed one. */
+    public Optional<String> cipherEngine() {
+        return node.encryption.engineName();
+    }
+
     /**
      * Attaches the node to the cluster's network with the given name, or creates the network if it does not exist. A
      * VNI or subnet that is not specified is allocated from the pools, which may block for a few seconds.

@@ -6,6 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.spi.LocationAwareLogger;
 
 /**
  * A logger that sanitizes its arguments. All modules log through it. Many logged values come from
@@ -32,25 +35,25 @@ public final class PrintableLog {
 
     public void error(String message, @Nullable Object... values) {
         if (log.isErrorEnabled()) {
-            log.error(message, printable(values));
+            write(Level.ERROR, message, printable(values));
         }
     }
 
     public void warn(String message, @Nullable Object... values) {
         if (log.isWarnEnabled()) {
-            log.warn(message, printable(values));
+            write(Level.WARN, message, printable(values));
         }
     }
 
     public void info(String message, @Nullable Object... values) {
         if (log.isInfoEnabled()) {
-            log.info(message, printable(values));
+            write(Level.INFO, message, printable(values));
         }
     }
 
     public void debug(String message, @Nullable Object... values) {
         if (log.isDebugEnabled()) {
-            log.debug(message, printable(values));
+            write(Level.DEBUG, message, printable(values));
         }
     }
 
@@ -67,6 +70,21 @@ public final class PrintableLog {
     /** Reports a normal change to a listener. */
     public void info(Consumer<String> listener, String line) {
         report(listener, line, this::info);
+    }
+
+    private void write(Level level, String message, @Nullable Object[] values) {
+        if (log instanceof LocationAwareLogger aware) {
+            // Given this class's name, the backend attributes the record to our caller. Not all backends format here.
+            var line = MessageFormatter.arrayFormat(message, values);
+            aware.log(null, PrintableLog.class.getName(), level.toInt(), line.getMessage(), null, line.getThrowable());
+            return;
+        }
+        switch (level) {
+            case ERROR -> log.error(message, values);
+            case WARN -> log.warn(message, values);
+            case INFO -> log.info(message, values);
+            case DEBUG, TRACE -> log.debug(message, values);
+        }
     }
 
     private static void report(Consumer<String> listener, String line, BiConsumer<String, String> level) {

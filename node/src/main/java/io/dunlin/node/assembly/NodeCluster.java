@@ -131,7 +131,7 @@ final class NodeCluster {
                 .bind(port ->
                         startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener, routing));
         if (!gossip.config().listen().equals(listen)) {
-            LOG.info(
+            LOG.debug(
                     "node {}: gossip on {} (a free port instead of {})",
                     config.name(),
                     gossip.config().listen(),

@@ -13,6 +13,7 @@ import io.dunlin.node.state.NodeKeyAdapter;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -170,6 +171,13 @@ public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
         }
     }
 
+    /** Returns the name of the AES-GCM engine, if it has been loaded. */
+    public Optional<String> engineName() {
+        synchronized (lock) {
+            return Optional.ofNullable(engine).map(AeadEngine::name);
+        }
+    }
+
     /**
      * Returns the node's AES-GCM engine, loading it on first use.
      *
@@ -181,7 +189,7 @@ public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
             if (chosen == null) {
                 chosen = env.config().aead().load();
                 engine = chosen;
-                LOG.info("node {}: AES-GCM engine: {}", env.name(), chosen.name());
+                LOG.debug("node {}: AES-GCM engine: {}", env.name(), chosen.name());
             }
             return chosen;
         }

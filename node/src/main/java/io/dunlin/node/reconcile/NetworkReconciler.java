@@ -356,6 +356,9 @@ public final class NetworkReconciler {
                                 + network.mtu() + (spec.isEncrypted() ? ", encrypted" : "")
                                 + (spec.isInternal() ? ", internal" : "")
                                 + (network.options().hasMulticast() ? ", multicast" : ""));
+                if (spec.isEncrypted()) {
+                    node.cipherEngine().ifPresent(name -> LOG.info("node {}: AES-GCM engine: {}", node.name(), name));
+                }
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());

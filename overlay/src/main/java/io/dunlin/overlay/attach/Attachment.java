@@ -164,7 +164,7 @@ final class Attachment implements Closeable {
         }
         Endpoint attached = network.attach(spec, options);
         if (!spare.isEmpty()) {
-            LOG.info("claiming {} without waiting for node {}, which allocates the addresses", spare, owner());
+            LOG.debug("claiming {} without waiting for node {}, which allocates the addresses", spare, owner());
             node.peers().synchronize();
             if (!isOwnerPresent()) { // Otherwise, simultaneous claims have met at the owner.
                 Thread.sleep(CONFLICT_WAIT);

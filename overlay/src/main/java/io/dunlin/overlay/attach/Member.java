@@ -217,6 +217,23 @@ public final class Member implements Closeable {
             throw new IOException(conflict.get() + ": start this JVM again, with "
                     + settings.wording().option("join", "HOST") + " of a running member");
         }
+        logStart(attached);
+    }
+
+    private static void logStart(Attached attached) {
+        OverlayNode node = attached.node();
+        NetworkSpec network = attached.network().spec();
+        LOG.info(
+                "node {}: started at {} in network {} ({}), data path on port {}{}",
+                node.name(),
+                attached.endpoint().spec().addresses().getFirst(),
+                network.name(),
+                network.isEncrypted()
+                        ? "encrypted"
+                                + node.cipherEngine().map(" with "::concat).orElse("")
+                        : "not encrypted",
+                node.dataPathPort(),
+                node.gossipAddress().map(address -> ", gossip on " + address).orElse(""));
     }
 
     private OverlayNode startNode(Cluster cluster, NodeSetup setup) throws IOException {

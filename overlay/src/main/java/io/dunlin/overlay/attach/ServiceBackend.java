@@ -82,7 +82,7 @@ final class ServiceBackend {
             if (!isExiting) {
                 network.services().assign(endpoint.spec().name(), List.of(service));
                 isRegistered = true;
-                LOG.info(
+                LOG.debug(
                         "endpoint {} is a backend of service {}",
                         endpoint.spec().name(),
                         service);

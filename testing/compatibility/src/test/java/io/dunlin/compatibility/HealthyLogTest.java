@@ -12,6 +12,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.overlay.Overlay;
 import io.dunlin.swarm.MemorySwarm;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.RunningTask;
@@ -57,7 +58,7 @@ class HealthyLogTest {
         @Override
         public synchronized void publish(LogRecord event) {
             if (event.getLevel().intValue() >= Level.INFO.intValue()) {
-                lines.add(event.getLevel() + " " + event.getLoggerName() + " " + event.getMessage());
+                lines.add(event.getLevel() + " " + event.getSourceClassName() + " " + event.getMessage());
             }
         }
     };
@@ -70,8 +71,8 @@ class HealthyLogTest {
     @AfterEach
     void onlyProgressWasLoggedAndOnlyByDunlin() {
         ROOT.removeHandler(handler);
-        assertThat(lines).allMatch(line -> line.matches("INFO io\\.dunlin\\.([a-z]+\\.)+[A-Z]\\w+ .*"));
-        assertThat(lines).noneMatch(line -> line.contains("microraft"));
+        assertThat(lines).allMatch(line -> line.matches("INFO io\\.dunlin\\.([a-z]+\\.)+[A-Z][\\w$]+ .*"));
+        assertThat(lines).noneMatch(line -> line.contains("microraft") || line.contains("PrintableLog"));
     }
 
     @Test
@@ -89,6 +90,53 @@ class HealthyLogTest {
             }
         }
         assertThat(lines).contains("INFO io.dunlin.node.state.peers.MembershipLog node n1: peers joined: n2");
+    }
+
+    @Test
+    void anOverlayLogsOnlyItsStartAndItsPeers() throws IOException {
+        try (var web = Overlay.named("web1")
+                .service("web")
+                .allowFrom("app")
+                .key(new byte[32])
+                .address(address(1))
+                .start()) {
+            Overlay.named("app1")
+                    .service("app")
+                    .key(new byte[32])
+                    .join(web.joinAddress())
+                    .start()
+                    .close();
+            await(() -> count("peers left") == 1);
+        }
+        assertThat(lines)
+                .map(line -> line.replaceAll("^INFO [a-z.]+| at .*", ""))
+                .containsExactlyInAnyOrder(
+                        "Member node web1: started",
+                        "Member node app1: started",
+                        "MembershipLog node web1: peers joined: app1",
+                        "MembershipLog node app1: peers joined: web1",
+                        "MembershipLog node web1: peers left: app1");
+        assertThat(count("in network overlay (encrypted with ")).isEqualTo(2);
+    }
+
+    @Test
+    void anOverlayInASwarmLogsOnlyItsStartAndItsPeers() throws IOException {
+        try (var manager = SwarmNode.init(config(1))) {
+            manager.swarm().createNetwork(SwarmNetworkSpec.named(NETWORK).encrypted());
+            manager.swarm().createService(NETWORK, ServiceSpec.named("web"));
+            Overlay.named("web1")
+                    .service("web")
+                    .token(manager.joinToken(SwarmRole.WORKER))
+                    .address(address(2))
+                    .join(address(1))
+                    .start()
+                    .close();
+        }
+        assertThat(lines)
+                .filteredOn(line -> !line.contains("node n1: "))
+                .map(line -> line.replaceAll("^INFO [a-z.]+| node .*", ""))
+                .as(lines::toString)
+                .containsExactlyInAnyOrder("Member", "MembershipLog");
     }
 
     @Test

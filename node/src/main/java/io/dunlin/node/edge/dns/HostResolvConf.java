@@ -113,7 +113,7 @@ final class HostResolvConf {
                 text,
                 HostResolvConf::interfaceIndex,
                 line -> LOG.info("node {}: {}: ignoring \"{}\"", node, file, line));
-        LOG.info("node {}: forwarding external DNS queries to {}", node, upstream.servers());
+        LOG.debug("node {}: forwarding external DNS queries to {}", node, upstream.servers());
         return new Snapshot(
                 latest, text, upstream, ResolvConf.parse(text, _ -> {}).search());
     }

@@ -75,7 +75,7 @@ public final class NodeDns implements AutoCloseable {
         } else {
             upstream = () -> configured;
             search = List::of;
-            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), configured.servers());
+            LOG.debug("node {}: forwarding external DNS queries to {}", node.name(), configured.servers());
         }
         this.forwarder = new Forwarder(
                 upstream.get(),

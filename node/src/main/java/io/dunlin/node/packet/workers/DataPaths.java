@@ -137,7 +137,7 @@ public final class DataPaths implements AutoCloseable {
         List<DataPath> all = List.copyOf(started);
         var extraSockets = new ExtraSockets(all, platform, config.offloads());
         var paths = new DataPaths(all, callers, services, pathTable, extraSockets, standIns, port, platform.remark());
-        LOG.info(
+        LOG.debug(
                 "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
                 address,
@@ -146,6 +146,9 @@ public final class DataPaths implements AutoCloseable {
                 port == config.port() ? "" : " (a free port instead of " + config.port() + ")",
                 paths.socketKind(),
                 workers);
+        if (!platform.remark().isEmpty() && config.socket() == NodeConfig.SocketKind.AUTO) {
+            LOG.info("node {}: falling back to slower sockets: {}", config.name(), paths.socketKind());
+        }
         return paths;
     }
 
