@@ -26,7 +26,7 @@ jdk_on_path() {
     dirname "$(dirname "$(readlink -f "$java")")"
 }
 
-# Sets $jdk to the first JDK that is recent enough.
+# Sets $jdk to the first JDK that is recent enough, and downloads one if there is none.
 find_jdk() {
     local candidates=() candidate on_path
     [ -z "${JAVA25_HOME:-}" ] || candidates+=("$JAVA25_HOME")
@@ -41,8 +41,12 @@ find_jdk() {
             return
         fi
     done
-    fail "needs a JDK $NEEDED or newer, and found none in JAVA25_HOME, JAVA_HOME, PATH, /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman or" \
-        "/Library/Java: run $(dirname "${BASH_SOURCE[0]}")/fetch-jdk, which downloads one without root, or set JAVA25_HOME"
+    echo "$program: found no JDK $NEEDED or newer, so fetching one (to use your own, set JAVA25_HOME)" >&2
+    jdk=$("$(dirname "${BASH_SOURCE[0]}")/fetch-jdk") || exit
+}
+
+require_maven() {
+    command -v mvn >/dev/null || fail "the build needs Maven 3.8 or newer, and mvn is not in PATH: apt-get install maven"
 }
 
 # A hook that the caller may redefine.
@@ -91,9 +95,9 @@ run_maven() (
 )
 
 build() {
-    command -v mvn >/dev/null || fail "must be built first, which needs Maven 3.8 or newer: apt-get install maven"
+    require_maven
     local began=$SECONDS stamp=$home/$module/target/.build-began log=$home/$module/target/.build.log
-    echo "$program: building (a minute or two the first time, and again when sources change) ..." >&2
+    echo "$program: building (about two minutes the first time, and again when sources change) ..." >&2
     touch "$stamp"
     rm -f "$jar" "$home/$module/target/${jar##*/}" # A truncated jar would fail the build that replaces it.
     [ -z "${with_agent:-}" ] || rm -f "$home/$AGENT_JAR"

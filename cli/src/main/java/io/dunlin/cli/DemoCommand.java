@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             "Run a demo swarm on this machine.",
             "Starts three managers, two workers and a host with only a Linux VXLAN device, each in its own network namespace. Runs ping, curl and"
                     + " iperf3 (if installed) over an encrypted network, and shows the results live and as a table. Kills the leader while a client"
-                    + " sends requests to a service by name. Finally, puts two JVMs on an encrypted network with the Java agent. Takes about a minute.",
+                    + " sends requests to a service by name. Finally, puts three JVMs on an encrypted network with the Java agent. Takes about a minute.",
             "Cleans up on exit, including Ctrl-C. Does not need root if user namespaces are enabled. Where the swarm cannot run, only"
                     + " the part with the Java agent does."
         },

@@ -11,38 +11,40 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Puts two JVMs on an encrypted network with the Java agent, and makes an HTTP request by name from one to the other.
- * Both use 127.0.0.1 as their underlay address, so the check needs no privileges and works on any operating system.
+ * Puts a client and two replicas of a service on an encrypted network with the Java agent, and calls the service by name.
+ * All use 127.0.0.1 as their underlay address, so the check needs no privileges and works on any operating system.
  *
  * @param agent the agent's jar
- * @param directory an empty private directory, which is the working directory of both JVMs
+ * @param directory an empty private directory, which is the working directory of the JVMs
  * @param onHost returns the command line that runs a command on the host of the JVMs
  */
 record AgentCheck(
         Programs programs, Path agent, Path directory, UnaryOperator<List<String>> onHost, DemoReport report) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String URL = "http://web/";
+    private static final List<String> REPLICAS = List.of("web1", "web2");
+    private static final int REQUESTS_PER_REPLICA = 3;
 
     /** Matches the address that the agent prints at startup, which has another port if the default one is taken. */
     private static final Pattern JOIN = Pattern.compile("join=[\\d.]+(:\\d+)?");
 
     void run() throws IOException {
-        report.heading("Putting two unchanged Java programs on an encrypted network, with one flag each");
+        report.heading("Putting three unchanged Java programs on an encrypted network, with one flag each");
         writeKey();
-        String page = "42 ducks " + UUID.randomUUID();
-        Files.writeString(Files.createDirectory(directory.resolve("www")).resolve("index.html"), page);
-
-        var server = startServer();
+        var servers = new ArrayList<ServerProcess>();
         try {
-            fetch(server, page);
+            servers.add(startReplica(REPLICAS.getFirst(), ""));
+            String join = joinOption(servers.getFirst());
+            servers.add(startReplica(REPLICAS.getLast(), "," + join));
+            fetch(servers.getFirst(), join);
         } finally {
-            server.stop(programs);
+            servers.reversed().forEach(server -> server.stop(programs));
         }
     }
 
@@ -57,39 +59,48 @@ record AgentCheck(
         }
     }
 
-    private ServerProcess startServer() throws IOException {
-        String options = options("web", "listen=overlay");
+    /** Starts a file server whose only page is its name. */
+    private ServerProcess startReplica(String name, String moreOptions) throws IOException {
+        Path www = Files.createDirectory(directory.resolve(name));
+        Files.writeString(www.resolve("index.html"), name + "\n");
+        String options = options(name, "service=web,listen=overlay" + moreOptions);
         show(options, "-m jdk.httpserver -b 0.0.0.0 -p 80");
-        String www = directory.resolve("www").toString();
         var server = ServerProcess.start(
                 programs,
                 "the JDK's file server",
-                java(options, Jvm.module("jdk.httpserver", "-b", "0.0.0.0", "-p", "80", "-d", www)),
+                java(options, Jvm.module("jdk.httpserver", "-b", "0.0.0.0", "-p", "80", "-d", www.toString())),
                 "URL http",
-                directory.resolve("web.log"));
+                directory.resolve(name + ".log"));
         server.awaitReady();
-        report.step("the JDK's file server listens on port 80 of the overlay, and on no port 80 of the host");
+        report.step(name + ", the JDK's file server, listens on port 80 of the overlay, and on no port 80 of the host");
         return server;
     }
 
-    private void fetch(ServerProcess server, String page) throws IOException {
-        var join = JOIN.matcher(Files.readString(directory.resolve("web.log")));
+    private String joinOption(ServerProcess first) throws IOException {
+        var join = JOIN.matcher(Files.readString(directory.resolve(REPLICAS.getFirst() + ".log")));
         if (!join.find()) {
-            throw new IOException("the agent printed no address to join: " + server.lastErrorLine());
+            throw new IOException("the agent printed no address to join: " + first.lastErrorLine());
         }
-        String options = options("client", join.group());
-        show(options, "Fetch " + URL);
-        var client = programs.run(TIMEOUT, java(options, Jvm.program(JdkFetch.class, URL, "10")));
+        return join.group();
+    }
+
+    private void fetch(ServerProcess first, String join) throws IOException {
+        String options = options("client", join);
+        String requests = Integer.toString(REQUESTS_PER_REPLICA * REPLICAS.size());
+        show(options, "Fetch " + URL + " " + requests);
+        var client = programs.run(TIMEOUT, java(options, Jvm.program(RepeatedFetch.class, URL, requests)));
+        List<String> pages = client.output().lines().toList();
+        String answers = "answered by " + String.join(", ", pages);
         if (!client.succeeded()) {
             add(Verdict.FAILED, client.lastLine());
-        } else if (!client.output().equals(page)) {
-            add(Verdict.FAILED, "the response differs from the file");
+        } else if (!REPLICAS.stream().allMatch(name -> Collections.frequency(pages, name) == REQUESTS_PER_REPLICA)) {
+            add(Verdict.FAILED, answers + ", but expected " + REQUESTS_PER_REPLICA + " answers from each replica");
         } else {
             // The server logs each request in the Common Log Format, which starts with the client's address.
-            String source = server.awaitLine("\"GET / ").split(" ", 2)[0];
+            String source = first.awaitLine("\"GET / ").split(" ", 2)[0];
             add(
                     InetAddress.ofLiteral(source).isLoopbackAddress() ? Verdict.FAILED : Verdict.HELD,
-                    "intact; the server saw " + source);
+                    "from " + source + ", " + answers);
         }
     }
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the programs of {@code README.md} and of two pages in {@code docs/library} with the commands that those pages give,
- * and compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
+ * Runs the programs of {@code README.md} and of two pages in {@code docs/library}, and
+ * compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
  * They run on the JDK that the system property {@code examples.java.home} names, or else on the test's own.
  */
 @Tag("slow")
@@ -60,7 +60,12 @@ class ExampleProgramsTest {
 
     @Test
     void readmeExamplePrintsWhatThePageShows() throws IOException {
-        runPrograms(Page.read("README.md"));
+        Page readme = Page.read("README.md");
+        Page.Block hello = readme.blocks("java").getFirst();
+
+        assertThat(Page.PROJECT.resolve("examples/Hello.java")).hasContent(hello.code());
+        assertThat(readme.text()).contains("`web is called by app`");
+        run(hello, "java -cp cli/target/overlay-node.jar Hello.java", "web is called by app\n");
     }
 
     @Test
@@ -91,15 +96,19 @@ class ExampleProgramsTest {
             Page.Block program = programs.get(i);
             String[] session = sessions.get(i).code().split("\n", 2);
             assertThat(session[0]).startsWith("$ java ").endsWith(" " + program.label());
-            Files.writeString(checkout().resolve(program.label()), program.code());
-
-            Path log = checkout().resolve(program.label() + ".log");
-            Program.Result result = Program.run(TIMEOUT, shell("exec " + session[0].substring(2) + " 2> " + log));
-
-            String description = program.label() + ", whose standard error is:\n" + Files.readString(log);
-            assertThat(result.output()).as(() -> description).isEqualTo(session[1]);
-            assertThat(result.status()).as(() -> description).isZero();
+            run(program, session[0].substring(2), session[1]);
         }
+    }
+
+    private static void run(Page.Block program, String command, String output) throws IOException {
+        Files.writeString(checkout().resolve(program.label()), program.code());
+
+        Path log = checkout().resolve(program.label() + ".log");
+        Program.Result result = Program.run(TIMEOUT, shell("exec " + command + " 2> " + log));
+
+        String description = program.label() + ", whose standard error is:\n" + Files.readString(log);
+        assertThat(result.output()).as(() -> description).isEqualTo(output);
+        assertThat(result.status()).as(() -> description).isZero();
     }
 
     private static List<String> shell(String command) {
