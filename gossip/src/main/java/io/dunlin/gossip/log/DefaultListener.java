@@ -8,15 +8,20 @@ import java.util.function.Consumer;
  * one loses both.
  *
  * @param prefix the start of each line, which tells the nodes of one JVM apart
+ * @param isQuiet whether normal changes are logged at DEBUG instead of INFO
  */
-public record DefaultListener(String prefix) implements Consumer<String> {
+public record DefaultListener(String prefix, boolean isQuiet) implements Consumer<String> {
     /** The listener for lines that need no prefix. */
-    public static final DefaultListener PLAIN = new DefaultListener("");
+    public static final DefaultListener PLAIN = new DefaultListener("", false);
 
     private static final PrintableLog LOG = PrintableLog.of(DefaultListener.class);
 
     public static DefaultListener of(String node) {
-        return new DefaultListener("node " + node + ": ");
+        return new DefaultListener("node " + node + ": ", false);
+    }
+
+    public DefaultListener quiet() {
+        return new DefaultListener(prefix, true);
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class PrintableLog {
 
     /** Reports a normal change to a listener. */
     public void info(Consumer<String> listener, String line) {
-        report(listener, line, this::info);
+        report(listener, line, listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
     }
 
     private void write(Level level, String message, @Nullable Object[] values) {
@@ -88,7 +88,7 @@ public final class PrintableLog {
     }
 
     private static void report(Consumer<String> listener, String line, BiConsumer<String, String> level) {
-        if (listener instanceof DefaultListener(String prefix)) {
+        if (listener instanceof DefaultListener(String prefix, var _)) {
             level.accept("{}", prefix + line);
         } else {
             listener.accept(line);

@@ -90,7 +90,8 @@ public final class Member implements Closeable {
         /** Opens only the program's network, and lets the program open others on the node. */
         Networks OWN = (node, _, own, loop) -> {
             var _ = node.network(own.spec(), own.networkOptions());
-            var reconciler = NetworkReconciler.shared(node, loop, DefaultListener.of(node.name()));
+            var reconciler = NetworkReconciler.shared(
+                    node, loop, DefaultListener.of(node.name()).quiet());
             var _ = reconciler.claim(own.name());
             return reconciler;
         };
