@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles every Java snippet in {@code README.md} and under {@code docs}, except in ADRs, against the exported API.
+ * Compiles every Java snippet in {@code README.md}, in the core modules' READMEs and under {@code docs}, except in ADRs,
+ * against the exported API.
  *
  * <p>A snippet with a file name after its language is a complete program, and is compiled as printed. Any other snippet
  * is a class or a list of statements. It needs no imports, and its statements may use the {@link #VARIABLES}.
@@ -29,7 +30,7 @@ class SnippetsTest {
     /** The variables that a snippet may use without declaring them. */
     private static final String VARIABLES = """
             Overlay overlay; OverlayNode node; OverlayNetwork network; Endpoint endpoint; NodeConfig config; Path directory; \
-            TaskRunner runner; String token; PacketBatch batch; io.netty.channel.ChannelHandler handler; \
+            TaskRunner runner; String token; io.netty.channel.ChannelHandler handler; \
             io.micrometer.core.instrument.MeterRegistry registry;""";
 
     private static final List<String> OTHER_PACKAGES = List.of(
@@ -102,7 +103,9 @@ class SnippetsTest {
     private static List<Page> pages() throws IOException {
         try (Stream<Path> files = Files.walk(Page.PROJECT.resolve("docs"))) {
             Stream<String> docs = files.map(Page.PROJECT::relativize).map(Path::toString);
-            return Stream.concat(Stream.of("README.md"), docs.filter(name -> name.endsWith(".md")))
+            Stream<String> modules = ModuleReadmesTest.MODULES.stream().map(module -> module + "/README.md");
+            Stream<String> readmes = Stream.concat(Stream.of("README.md"), modules);
+            return Stream.concat(readmes, docs.filter(name -> name.endsWith(".md")))
                     .filter(name -> !name.startsWith("docs/adr/"))
                     .filter(name -> !name.equals("docs/library/frameworks.md")) // RecipesNamespaceTest checks it.
                     .map(Page::read)
