@@ -121,6 +121,7 @@ class HealthyLogTest {
 
     @Test
     void anOverlayInASwarmLogsOnlyItsStartAndItsPeers() throws IOException {
+        assumePackaged();
         try (var manager = SwarmNode.init(config(1))) {
             manager.swarm().createNetwork(SwarmNetworkSpec.named(NETWORK).encrypted());
             manager.swarm().createService(NETWORK, ServiceSpec.named("web"));
@@ -169,9 +170,7 @@ class HealthyLogTest {
 
     @Test
     void aSwarmUpdatesAServiceAndRestartsAndRemovesNodes() throws IOException {
-        assumeTrue(
-                ClassLoader.getSystemResource("io/dunlin/cluster/microraft/RaftNode.class") != null,
-                "only the jar of the module cluster redirects MicroRaft's log: run mvn package");
+        assumePackaged();
         try (var first = SwarmNode.init(config(1));
                 var _ = join(first, 2, SwarmRole.MANAGER);
                 var _ = join(first, 3, SwarmRole.MANAGER)) {
@@ -189,6 +188,12 @@ class HealthyLogTest {
             }
         }
         assertThat(lines).noneMatch(line -> line.contains("is removed") || line.contains(STOPPED));
+    }
+
+    private static void assumePackaged() {
+        assumeTrue(
+                ClassLoader.getSystemResource("io/dunlin/cluster/microraft/RaftNode.class") != null,
+                "only the jar of the module cluster redirects MicroRaft's log: run mvn package");
     }
 
     private void createAndUpdateService(Swarm swarm, int replicas) throws IOException {
