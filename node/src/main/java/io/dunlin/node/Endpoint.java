@@ -43,7 +43,7 @@ public final class Endpoint implements AutoCloseable {
         return groups;
     }
 
-    /** Returns the specification, including the allocated addresses. */
+    /** Returns the specification, including the current addresses. */
     public EndpointSpec spec() {
         return attachment.spec();
     }
@@ -122,10 +122,22 @@ public final class Endpoint implements AutoCloseable {
      * Returns the reason why this endpoint's address allocation was rejected, or empty if the allocation is valid. The
      * network's owner (the node that allocates its addresses) rejects an allocation if both sides of a network
      * partition allocated the same address. Most peers then cannot reach the endpoint, so it must be reattached.
-     * {@link NetworkUpkeep} does this automatically.
+     * {@link NetworkUpkeep} does this automatically. An endpoint with sockets on a {@linkplain NodeOptions#selfAssigning
+     * self-assigning} node moves to a free address instead, so it is refused only while its subnet is full.
      */
     public Optional<String> refusal() {
         return network.reservations().refusal(attachment);
+    }
+
+    /**
+     * Asks a swarm's managers for the endpoint's addresses again, because they have released them. If an endpoint with
+     * sockets gets other addresses, its listeners follow, and its connections are reset. Does nothing outside a swarm.
+     *
+     * @throws IOException if no manager responds
+     * @throws IllegalStateException if the managers refuse
+     */
+    public void renewAddresses() throws IOException {
+        network.endpoints().renew(attachment);
     }
 
     /**

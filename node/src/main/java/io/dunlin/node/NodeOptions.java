@@ -24,7 +24,7 @@ public final class NodeOptions {
             PortPolicy.AUTO,
             RelayOptions.DEFAULT,
             LinkOptions.DEFAULT,
-            null);
+            null, false);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -37,6 +37,7 @@ public final class NodeOptions {
     private final RelayOptions relay;
     private final LinkOptions links;
     private final @Nullable Path policyFile;
+    private final boolean isSelfAssigning;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
@@ -46,7 +47,8 @@ public final class NodeOptions {
             PortPolicy ports,
             RelayOptions relay,
             LinkOptions links,
-            @Nullable Path policyFile) {
+            @Nullable Path policyFile, boolean isSelfAssigning) {
+        this.isSelfAssigning = isSelfAssigning;
         this.policyFile = policyFile;
         this.ports = ports;
         this.relay = relay;
@@ -62,7 +64,7 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile);
+        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -83,7 +85,7 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile);
+        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /**
@@ -104,7 +106,21 @@ public final class NodeOptions {
      */
     public NodeOptions bufferLimit(long bytes) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links, policyFile);
+                advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links, policyFile, isSelfAssigning);
+    }
+
+    /**
+     * Makes the node independent of its networks' owners, as an {@code Overlay} is. It chooses addresses and virtual IPs
+     * itself unless a live owner allocates them, and replaces them if they lose a conflict. Without a state file, the
+     * networks that it creates have no owner. This option has no effect in a swarm.
+     */
+    public NodeOptions selfAssigning() {
+        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true);
+    }
+
+    /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
+    public boolean isSelfAssigning() {
+        return isSelfAssigning;
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
@@ -117,7 +133,7 @@ public final class NodeOptions {
                 Objects.requireNonNull(policy),
                 relay,
                 links,
-                policyFile);
+                policyFile, isSelfAssigning);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -135,7 +151,7 @@ public final class NodeOptions {
                 ports,
                 Objects.requireNonNull(limits),
                 links,
-                policyFile);
+                policyFile, isSelfAssigning);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -153,7 +169,7 @@ public final class NodeOptions {
                 ports,
                 relay,
                 Objects.requireNonNull(settings),
-                policyFile);
+                policyFile, isSelfAssigning);
     }
 
     /** Returns the settings for TCP links. */
@@ -172,7 +188,7 @@ public final class NodeOptions {
      */
     public NodeOptions policyFile(Path file) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, Objects.requireNonNull(file));
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, Objects.requireNonNull(file), isSelfAssigning);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
@@ -195,7 +211,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile);
+        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /**
@@ -247,7 +263,7 @@ public final class NodeOptions {
                 && gateway.equals(that.gateway)
                 && drainTimeout.equals(that.drainTimeout)
                 && bufferLimit == that.bufferLimit
-                && ports == that.ports
+                && ports == that.ports && isSelfAssigning == that.isSelfAssigning
                 && relay.equals(that.relay)
                 && links.equals(that.links)
                 && Objects.equals(policyFile, that.policyFile);
@@ -255,7 +271,7 @@ public final class NodeOptions {
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile);
+        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     @Override
@@ -265,6 +281,6 @@ public final class NodeOptions {
                 + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
                 + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
                 + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
-                + (policyFile == null ? "" : ", policy file " + policyFile);
+                + (policyFile == null ? "" : ", policy file " + policyFile) + (isSelfAssigning ? ", self-assigning" : "");
     }
 }

@@ -33,4 +33,10 @@ public record Problem(String kind, String subject, String detail) {
 
     /** An internal error persists or recurs. */
     public static final String ERROR = "error";
+
+    /**
+     * This node has lost its place in the cluster, such as its address or its membership, and cannot regain it by
+     * itself. The failure of another node never has this kind.
+     */
+    public static final String FATAL = "fatal";
 }

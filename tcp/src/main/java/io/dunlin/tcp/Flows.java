@@ -1,5 +1,6 @@
 package io.dunlin.tcp;
 
+import java.util.ArrayList;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     private int charged;
 
     Flows(List<IpAddress> addresses, RandomGenerator random) {
-        this.addresses = List.copyOf(addresses);
+        this.addresses = new ArrayList<>(addresses);
         this.random = random;
         this.flows = new FourTupleTable<>(UdpFlow::tuple, random.nextLong());
     }
@@ -148,6 +149,12 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
             flow.enqueue(arrived.toArray(data, length));
         }
         return flow != null;
+    }
+
+    /** Replaces a local address. Its bound ports follow, and its flows are closed. */
+    public void renumber(IpAddress from, IpAddress to) {
+        addresses.replaceAll(each -> each.equals(from) ? to : each);
+        flows.all().stream().filter(flow -> flow.tuple().local().equals(from)).forEach(UdpFlow::close);
     }
 
     void closeFlows() {

@@ -349,9 +349,15 @@ public final class TcpConnection {
         }
     }
 
-    /** Ends the connection as if a RST had arrived, because the peer's TCP stack is known to no longer exist. */
+    /**
+     * Ends the connection as if a RST had arrived, because the peer's TCP stack is known to no longer exist. An attempt
+     * to connect fails as unreachable.
+     */
     public void onPeerGone() {
-        if (!lifecycle.is(TcpState.CLOSED)) {
+        if (lifecycle.is(TcpState.SYN_SENT)) {
+            fail(TcpFailure.UNREACHABLE);
+            changed.run();
+        } else if (!lifecycle.is(TcpState.CLOSED)) {
             input.onReset(stack.now());
             changed.run();
         }

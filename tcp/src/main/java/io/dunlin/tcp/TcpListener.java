@@ -18,7 +18,7 @@ public final class TcpListener {
 
     private final TcpStack stack;
     private final int port;
-    private final @Nullable IpAddress address;
+    private @Nullable IpAddress address;
     private final int backlog;
     private final Runnable changed;
     private final Queue<TcpConnection> established = new ArrayDeque<>();
@@ -42,6 +42,12 @@ public final class TcpListener {
 
     InetSocketAddress localAddress() {
         return new InetSocketAddress((address == null ? new IpAddress(0, 0) : address).toInetAddress(), port);
+    }
+
+    void renumber(IpAddress from, IpAddress to) {
+        if (from.equals(address)) {
+            address = to;
+        }
     }
 
     boolean isAt(IpAddress local) {

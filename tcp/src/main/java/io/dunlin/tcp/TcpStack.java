@@ -83,7 +83,7 @@ public final class TcpStack {
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet, BufferBudget budget) {
         this.budget = budget;
-        this.addresses = List.copyOf(addresses);
+        this.addresses = new ArrayList<>(addresses);
         this.mtu = mtu;
         this.random = random;
         this.sequenceNumbers = new InitialSequenceNumbers(random);
@@ -408,6 +408,13 @@ public final class TcpStack {
     /** Updates the stack's clock for subsequent operations, without running timers. */
     public void at(long nowNanos) {
         now = nowNanos;
+    }
+
+    /** Replaces a local address. Its listeners follow, and its connections end without sending anything. */
+    public void renumber(IpAddress from, IpAddress to) {
+        addresses.replaceAll(each -> each.equals(from) ? to : each);
+        listeners.values().forEach(onPort -> onPort.forEach(listener -> listener.renumber(from, to)));
+        connections().stream().filter(each -> each.localAddress().equals(from)).forEach(TcpConnection::onPeerGone);
     }
 
     /** Closes all listeners and aborts all connections. */

@@ -14,7 +14,7 @@ public final class UdpPort {
     private static final IpAddress ANY_IPV4 = IpAddress.ofIpv4(0);
 
     private final UdpStack stack;
-    private final @Nullable IpAddress address;
+    private @Nullable IpAddress address;
     private final int port;
     private final boolean isShared;
     private final Runnable changed;
@@ -51,6 +51,12 @@ public final class UdpPort {
 
     public int port() {
         return port;
+    }
+
+    void renumber(IpAddress from, IpAddress to) {
+        if (from.equals(address)) {
+            address = to;
+        }
     }
 
     boolean isAt(long high, long low) {

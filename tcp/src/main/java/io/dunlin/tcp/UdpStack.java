@@ -355,4 +355,10 @@ public final class UdpStack extends Flows {
     public boolean hasBoundPortBelow(int number) {
         return lowestBound < number;
     }
+
+    @Override
+    public void renumber(IpAddress from, IpAddress to) {
+        super.renumber(from, to);
+        ports.all().forEach(port -> port.renumber(from, to));
+    }
 }

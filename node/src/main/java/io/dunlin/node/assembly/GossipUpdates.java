@@ -1,5 +1,6 @@
 package io.dunlin.node.assembly;
 
+import io.dunlin.node.network.AttachedNetwork;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
@@ -37,7 +38,11 @@ record GossipUpdates(
                     traversal.publishPeers();
                     GossipedPeers known = peers; // The checker cannot see that the callback runs at once.
                     groups.publish(known::vtepOf);
-                    networks.all().forEach(network -> network.services().adoptOlderDefinitions());
+                    for (AttachedNetwork network : networks.all()) {
+                        network.services().adoptOlderDefinitions();
+                        network.services().resolveConflicts();
+                        network.endpoints().resolveConflicts();
+                    }
                     peers.membershipLog().flush();
                 }
             }

@@ -1,5 +1,10 @@
 package io.dunlin.node.assembly;
 
+import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.diagnosis.AddressProblems;
+import io.dunlin.node.network.sockets.DialedNames;
+import io.dunlin.node.network.endpoints.SelfAssignment;
+import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -204,7 +209,8 @@ public final class NodeAssembly {
                 vteps.identifyByName();
             }
             this.peers = new GossipedPeers(name, vteps, rejections, services);
-            this.routes = new NodeRoutes(table, peers, identityUpdates, standIns, dataPaths);
+            this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths);
+            services.onHandover(this::handOver);
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
             this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures);
             var gateway = new NodeGateway(
@@ -264,13 +270,13 @@ public final class NodeAssembly {
             var problems = new NodeProblems(
                     env, membership, networks, peerStatuses, pathStatuses, encryption, bufferBudget, dataPaths.port());
             this.problemSources = List.of(
-                    membership::joinProblems, problems, traversal::problems, multicast::problems, this::storeProblems);
+                    membership::joinProblems, problems, traversal::problems, multicast::problems, this::storeProblems, new AddressProblems(lock, membership, networks));
 
             // The cluster starts last, because its threads use all other parts.
             var updates = new GossipUpdates(
                     lock, shutdown, networks, traversal, multicast.directory(), peers, services, identityUpdates);
             this.cluster = new NodeCluster(
-                    env, membership, shutdown, options.ports(), ENTROPY.get(), traversal, prober, queries, updates);
+                    env, membership, shutdown, options, ENTROPY.get(), traversal, prober, queries, updates);
             cluster.start(
                     new NodeLostPeersAdapter(env, lock, membership, peers, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
@@ -324,18 +330,21 @@ public final class NodeAssembly {
         synchronized (lock) {
             var state =
                     new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
-            var reservations = new Reservations(lock, membership, state);
+            var conflicts = new AddressConflicts(services.holders(), services.definitions(), state.vni(), spec.subnets(), state.addresses());
+            var assignment = new SelfAssignment(env.name(), lock, membership, state, conflicts);
+            var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
             var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
             var catalog =
                     new ServiceCatalog(lock, state, services, identityUpdates, services.table(), services.directory());
-            var own = new LocalServices(env, lock, membership, state, policies, services);
+            var own = new LocalServices(env, lock, membership, state, policies, assignment, services);
             var backends =
                     new LocalBackends(env, lock, membership, state, policies, services, clients, hasOtherNetworks);
             var egress =
                     new NetworkEgress(env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget);
             var causes = new LocalCauses(explainer, spec);
-            var stacks = new NetworkSockets(sockets.hosts(), state, catalog, remotes, isolated, causes);
+            var dialed = new DialedNames(state, catalog, services.holders(), env.nanoClock());
+            var stacks = new NetworkSockets(sockets.hosts(), state, catalog, remotes, isolated, causes, dialed);
             var endpoints = new LocalEndpoints(
                     env,
                     lock,
@@ -357,7 +366,15 @@ public final class NodeAssembly {
             var ports =
                     new PublishedPorts(env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
             return new AttachedNetwork(
-                    state, endpoints, reservations, remotes, catalog, own, backends, policies, ports, new FacadeSlot());
+                    state, endpoints, reservations, remotes, catalog, own, backends, policies, ports, dialed, new FacadeSlot());
+        }
+    }
+
+    /** Takes the first step of a handover, as {@link NodeRoutes} describes it. */
+    private void handOver(Vni vni, Set<IpAddress> addresses) {
+        synchronized (lock) {
+            routes.suspend(vni, addresses);
+            networks.find(vni.value()).ifPresent(network -> sockets.onReassigned(network.state().endpoints(), addresses));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node.assembly;
 
+import io.dunlin.node.NodeOptions;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -49,7 +50,7 @@ final class NodeCluster {
     private final NodeEnvironment env;
     private final NodeMembership membership;
     private final ShutdownSequence shutdown;
-    private final PortPolicy ports;
+    private final NodeOptions options;
     private final SecureRandom entropy;
     private final NodeTraversal traversal;
     private final PathProber prober;
@@ -65,7 +66,7 @@ final class NodeCluster {
             NodeEnvironment env,
             NodeMembership membership,
             ShutdownSequence shutdown,
-            PortPolicy ports,
+            NodeOptions options,
             SecureRandom entropy,
             NodeTraversal traversal,
             PathProber prober,
@@ -74,7 +75,7 @@ final class NodeCluster {
         this.env = env;
         this.membership = membership;
         this.shutdown = shutdown;
-        this.ports = ports;
+        this.options = options;
         this.entropy = entropy;
         this.traversal = traversal;
         this.prober = prober;
@@ -126,7 +127,7 @@ final class NodeCluster {
         HostPort listen = config.listen();
         HostPort advertise = config.advertise();
         boolean isFixed = listen.port() == 0 || advertise != null && advertise.port() != 0;
-        PortPolicy policy = isFixed ? PortPolicy.FIXED : ports;
+        PortPolicy policy = isFixed ? PortPolicy.FIXED : options.ports();
         Gossip gossip = PortSearch.gossip(config.name(), policy, listen.port(), GossipConfig.DEFAULT_PORT)
                 .bind(port ->
                         startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener, routing));
@@ -196,7 +197,7 @@ final class NodeCluster {
             return;
         }
         GossipedAddresses started =
-                GossipedAddresses.start(config, env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
+                GossipedAddresses.start(config, options.isSelfAssigning(), env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
         shutdown.add(Component.ADDRESSES, started::stop);
         membership.setAddresses(started);
         addresses = started;

@@ -1,5 +1,7 @@
 package io.dunlin.node.diagnosis;
 
+import java.util.HashMap;
+import java.util.Set;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.PeerPath;
@@ -43,8 +45,10 @@ public record NodeProblems(
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
         boolean isOutboundOnly = paths.reachability().state() == Reachability.State.OUTBOUND_ONLY;
-        peers.all().stream()
-                .filter(peer -> !isRemoved(peer.name()))
+        List<PeerStatus> all = peers.all();
+        Set<String> replaceable = replaceable(all);
+        all.stream()
+                .filter(peer -> !isRemoved(peer.name()) && !replaceable.contains(peer.name()))
                 .forEach(peer -> ofPeer(peer, isOutboundOnly).ifPresent(problems::add));
         if (isOutboundOnly) {
             problems.addAll(ofStaticRemotes("cannot reach this node, which is behind NAT or a firewall: static remotes"
@@ -56,7 +60,7 @@ public record NodeProblems(
             problems.addAll(network.policies().problems());
             network.catalog()
                     .all()
-                    .forEach(service -> ofService(network, service).ifPresent(problems::add));
+                    .forEach(service -> ofService(network, service, replaceable).ifPresent(problems::add));
         }
         List<String> awaited = membership.waitsFor(encryption::isNeeded);
         if (!awaited.isEmpty()) {
@@ -73,6 +77,23 @@ public record NodeProblems(
         }
         env.errors().current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
         return problems;
+    }
+
+    /**
+     * Returns the failed nodes that are programs, which are replaced under other names rather than repaired. Only the
+     * effect of such a failure is a problem: a service without a healthy backend, or this node without any peer.
+     */
+    private Set<String> replaceable(List<PeerStatus> all) {
+        long failed = all.stream().filter(peer -> peer.state() == PeerStatus.State.FAILED).count();
+        if (failed == 0 || failed == all.size()) {
+            return Set.of();
+        }
+        var isProgram = new HashMap<String, Boolean>();
+        networks.snapshot().stream()
+                .flatMap(network -> network.state().retainedEndpoints().stream())
+                .forEach(claim -> isProgram.merge(claim.owner(), claim.endpoint().isMovable(), Boolean::logicalAnd));
+        isProgram.values().removeIf(each -> !each);
+        return isProgram.keySet();
     }
 
     /** Gossip keeps listing a node that the swarm has removed as failed for an hour. */
@@ -131,10 +152,10 @@ public record NodeProblems(
                 .toList();
     }
 
-    private static Optional<Problem> ofService(AttachedNetwork network, ServiceStatus service) {
+    private static Optional<Problem> ofService(AttachedNetwork network, ServiceStatus service, Set<String> replaceable) {
         var readiness = network.catalog().readiness(service.spec().name());
         long unhealthy = service.backends().stream()
-                .filter(backend -> backend.state() == Backend.State.UNHEALTHY)
+                .filter(backend -> backend.state() == Backend.State.UNHEALTHY && !replaceable.contains(backend.node()))
                 .filter(backend -> !readiness.apply(backend).isStarting())
                 .count();
         boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);

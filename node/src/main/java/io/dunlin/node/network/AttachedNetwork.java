@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import io.dunlin.node.network.sockets.DialedNames;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.Reservations;
 import io.dunlin.node.network.endpoints.StaticRemotes;
@@ -20,4 +21,4 @@ public record AttachedNetwork(
         LocalBackends backends,
         ServicePolicies policies,
         PublishedPorts ports,
-        FacadeSlot facade) {}
+        DialedNames dialed, FacadeSlot facade) {}

@@ -1,5 +1,7 @@
 package io.dunlin.node.network;
 
+import java.util.Optional;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
@@ -140,7 +142,7 @@ public final class LocalEndpoints {
                 return attachAllocated(request.withAddresses(reserved));
             }
             AddressAuthority addresses = membership.addresses();
-            List<IpAddress> allocated = addresses.attach(network.name(), endpoint.name(), endpoint.addresses());
+            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), endpoint.addresses());
             try {
                 return attachAllocated(request.withAddresses(allocated));
             } catch (IOException | RuntimeException e) {
@@ -194,7 +196,8 @@ public final class LocalEndpoints {
                         List.of(),
                         options.reservation().orElse(""),
                         options.labels(),
-                        request.isForSockets() && device instanceof MemoryDevice);
+                        request.isForSockets() && device instanceof MemoryDevice,
+ request.canMove(env.name()) && reservations.assignment().isEnabled());
                 EndpointGroups groups = multicast.groupsOf(network, endpoint, device);
                 var attached = new Attachment(
                         lock,
@@ -208,27 +211,89 @@ public final class LocalEndpoints {
                         memory -> stacks.open(endpoint, options, memory, groups),
                         backends::onHealthChanged);
                 network.add(attached);
-                List<IpAddress> addresses = endpoint.addresses();
-                network.assign(endpoint.name(), addresses, address -> new Route.Local(device, record.macOf(address)));
-                String service = endpoint.service();
-                if (service != null) {
-                    clients.serve(
-                            network.vni(),
-                            List.of(service),
-                            addresses,
-                            network.spec().subnets());
-                }
-                List<IpAddress> gateways = network.plan().gatewaysOf(endpoint);
-                names.attached(network.vni(), network.spec(), endpoint, options.isAnsweredAnywhere(), gateways);
-                isolated.attached(network, attached);
+                route(attached);
                 backends.attached(attached); // adds the expected services to the record, and guards the endpoint
                 multicast.attached(attached);
-                membership.member().ifPresent(member -> member.announce(endpoint.name(), attached.record()));
-                services.attached(env.name(), endpoint.name(), attached.record());
+                announce(attached);
                 RareEvents.endpoint(env.name(), network.name(), endpoint.name(), "attached");
+                moveIfLost(attached);
                 return attached;
             }
         }
+    }
+
+    /** Gives an endpoint its routes, its external clients, its name server and its isolation. */
+    @GuardedBy("lock")
+    private void route(Attachment endpoint) {
+        EndpointSpec spec = endpoint.spec();
+        EndpointRecord record = endpoint.record();
+        network.assign(spec.name(), spec.addresses(), address -> new Route.Local(endpoint.device(), record.macOf(address)));
+        clients.serve(network.vni(), record.services(), spec.addresses(), network.spec().subnets());
+        List<IpAddress> gateways = network.plan().gatewaysOf(spec);
+        names.attached(network.vni(), network.spec(), spec, endpoint.options().isAnsweredAnywhere(), gateways);
+        isolated.attached(network, endpoint);
+    }
+
+    @GuardedBy("lock")
+    private void announce(Attachment endpoint) {
+        membership.member().ifPresent(member -> member.announce(endpoint.name(), endpoint.record()));
+        services.attached(env.name(), endpoint.name(), endpoint.record());
+    }
+
+    /** Moves the endpoints that have lost a conflict to free addresses. Call this within a change. */
+    public void resolveConflicts() {
+        synchronized (lock) {
+            for (Attachment endpoint : network.endpoints()) {
+                moveIfLost(endpoint);
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void moveIfLost(Attachment endpoint) {
+        if (endpoint.record().isMovable()) {
+            SelfAssignment assignment = reservations.assignment();
+            Optional<List<IpAddress>> free = assignment.lossOf(endpoint).flatMap(loss -> assignment.replace(endpoint.name(), loss));
+            if (free.isPresent()) {
+                move(endpoint, free.get());
+            }
+        }
+    }
+
+    /** Implements {@link io.dunlin.node.Endpoint#renewAddresses}. */
+    public void renew(Attachment endpoint) throws IOException {
+        if (membership.managers().isEmpty() || !endpoint.equals(network.endpoint(endpoint.name()))) {
+            return;
+        }
+        String holder = endpoint.options().reservation().orElse(endpoint.name());
+        List<IpAddress> wanted = endpoint.request().canMove(env.name()) ? List.of() : endpoint.spec().addresses();
+        List<IpAddress> allocated = membership.addresses().attach(network.name(), holder, wanted);
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                if (endpoint.equals(network.endpoint(endpoint.name())) && !allocated.equals(endpoint.spec().addresses())) {
+                    network.requireUnowned(endpoint.name(), allocated);
+                    move(endpoint, allocated);
+                }
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void move(Attachment endpoint, List<IpAddress> addresses) {
+        EndpointSpec before = endpoint.spec();
+        // The sockets come first. They ignore what still arrives at the old addresses, which are about to lose their rules.
+        sockets.renumber(endpoint, addresses);
+        names.detached(network.vni(), network.spec(), before);
+        services.detached(env.name(), before.name(), endpoint.record());
+        network.release(before.name(), before.addresses());
+        clients.serve(network.vni(), List.of(), before.addresses(), List.of());
+        isolated.detached(network, endpoint);
+
+        endpoint.setAddresses(addresses);
+        policies.moved(endpoint, before.addresses());
+        route(endpoint);
+        announce(endpoint);
+        RareEvents.endpoint(env.name(), network.name(), before.name(), "moved");
     }
 
     /** Drains the endpoint's sockets, and then detaches it. Idempotent. */

@@ -1,7 +1,11 @@
 package io.dunlin.node.packet;
 
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.node.packet.workers.RouteReaders;
+import java.util.Set;
+import io.dunlin.vxlan.wire.Vni;
 import io.dunlin.node.packet.path.StandIns;
-import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.vxlan.ForwardingTable;
@@ -13,14 +17,24 @@ import java.util.function.Consumer;
 /**
  * Collects changes of the forwarding table, and publishes them to the workers as one new table. Guarded by the node's
  * lock.
+ *
+ * <p>Workers read routes, identities and services separately, so an address passes to another holder in steps:
+ *
+ * <ol>
+ *   <li>Its route is {@linkplain #suspend suspended}, and the node resets its connections to the address.
+ *   <li>The services are published, so that no flow of the previous holder leads there.
+ *   <li>Once no worker has the earlier services, the new identity and route are published.
+ * </ol>
  */
 public final class NodeRoutes {
     private final AtomicReference<ForwardingTable> table;
     private final GossipedPeers peers;
     private final Identities identities;
+    private final KnownServices services;
     private final StandIns standIns;
-    private final DataPaths dataPaths;
+    private final RouteReaders workers;
     private final List<Consumer<ForwardingTable.Edit>> pending = new ArrayList<>();
+    private boolean hasSuspended;
 
     /**
      * Creates an instance without pending changes.
@@ -31,13 +45,13 @@ public final class NodeRoutes {
             AtomicReference<ForwardingTable> table,
             GossipedPeers peers,
             Identities identities,
-            StandIns standIns,
-            DataPaths dataPaths) {
+KnownServices services, StandIns standIns, RouteReaders workers) {
         this.table = table;
         this.peers = peers;
         this.identities = identities;
         this.standIns = standIns;
-        this.dataPaths = dataPaths;
+        this.services = services;
+        this.workers = workers;
     }
 
     /** Queues an edit for the next {@link #publish}, which follows at the latest when the enclosing change ends. */
@@ -45,10 +59,25 @@ public final class NodeRoutes {
         pending.add(edit);
     }
 
+    /** Stops all traffic with the gossiped endpoints that have these addresses, until the next {@link #publish}. */
+    public void suspend(Vni vni, Set<IpAddress> addresses) {
+        List<IpAddress> gossiped = addresses.stream().filter(address -> peers.isRoutedByGossip(vni, address)).toList();
+        table.setRelease(table.getPlain().with(edit -> gossiped.forEach(address -> edit.removeRoute(vni, address))));
+        peers.released(vni, gossiped);
+        hasSuspended = true;
+        workers.awaitBatches();
+    }
+
     /**
      * Publishes the current routes, so that the data path uses them for its next batch. The caller must hold the lock.
      */
     public void publish() {
+        services.settleHolders();
+        if (hasSuspended) {
+            hasSuspended = false;
+            services.publishPending();
+            workers.awaitBatches();
+        }
         peers.vteps().publish(standIns::replace);
         identities.publish(peers); // before the routes, so that no packet arrives from an endpoint without identity
         if (pending.isEmpty() && !peers.hasChanges()) {
@@ -59,6 +88,6 @@ public final class NodeRoutes {
             peers.writeRoutes(edit);
         }));
         pending.clear();
-        dataPaths.onRoutesChanged();
+        workers.onRoutesChanged();
     }
 }

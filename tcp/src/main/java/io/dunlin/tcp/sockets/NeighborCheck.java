@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import java.net.InetAddress;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.vxlan.threads.BlockingThreads;
@@ -16,16 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class NeighborCheck {
     private final SocketHost host;
     private final TcpConnection attempt;
+    private final InetAddress remote;
     private final CompletableFuture<Boolean> isDue = new CompletableFuture<>();
     private volatile @Nullable NoRouteToHostException failure;
 
-    private NeighborCheck(SocketHost host, TcpConnection attempt) {
+    private NeighborCheck(SocketHost host, TcpConnection attempt, InetAddress remote) {
         this.host = host;
         this.attempt = attempt;
+        this.remote = remote;
     }
 
-    static NeighborCheck start(SocketHost host, TcpConnection attempt) {
-        var check = new NeighborCheck(host, attempt);
+    static NeighborCheck start(SocketHost host, TcpConnection attempt, InetAddress remote) {
+        var check = new NeighborCheck(host, attempt, remote);
         var _ = check.isDue
                 .completeOnTimeout(true, TcpSockets.NEIGHBOR_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .thenAccept(check::onWaitEnded);
@@ -44,7 +47,7 @@ final class NeighborCheck {
 
     private void run() {
         try {
-            host.tcpSockets().requireNeighbor(attempt.remoteAddress().toInetAddress());
+            host.tcpSockets().requireNeighbor(remote);
         } catch (NoRouteToHostException e) {
             abort(e);
         }

@@ -116,7 +116,7 @@ public final class NonBlockingSocket {
             }
             TcpConnection attempt = host.tcpSockets().connect(address, local, () -> {});
             start(attempt, address);
-            neighborCheck = NeighborCheck.start(host, attempt);
+            neighborCheck = NeighborCheck.start(host, attempt, address.getAddress());
         } finally {
             host.unlock();
         }

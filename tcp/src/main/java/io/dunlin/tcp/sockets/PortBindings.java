@@ -26,7 +26,7 @@ final class PortBindings {
 
     /** The binding of one socket to a local address and port. */
     final class Binding {
-        private final @Nullable IpAddress address;
+        private @Nullable IpAddress address;
         private final int port;
         private final boolean isReusable;
         private @Nullable TcpListener listener;
@@ -88,6 +88,13 @@ final class PortBindings {
         }
         others.add(binding);
         return binding;
+    }
+
+    void renumber(IpAddress from, IpAddress to) {
+        byPort.values().stream()
+                .flatMap(List::stream)
+                .filter(binding -> from.equals(binding.address))
+                .forEach(binding -> binding.address = to);
     }
 
     boolean hasWildcardListener(int port) {

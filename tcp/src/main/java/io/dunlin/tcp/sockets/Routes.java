@@ -29,4 +29,17 @@ public interface Routes {
     default Optional<String> causeOf(TcpFailure failure, IpAddress from, IpAddress to, int port) {
         return Optional.empty();
     }
+
+    /**
+     * Returns whether an address to which a host name once resolved has passed to another workload. The caller holds the
+     * socket stack's lock, so this must not block.
+     */
+    default boolean hasLost(String host, IpAddress address) {
+        return false;
+    }
+
+    /** Explains a failed connection attempt if a subnet hides the host whose name was dialed. Must not block. */
+    default Optional<String> overlap(String host, IpAddress address) {
+        return Optional.empty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
@@ -37,6 +38,10 @@ public final class SocketHost implements AutoCloseable {
     private static final int POLLS_TO_FLUSH = 3;
 
     private final SocketDevice device;
+
+    /** The local addresses, which the TCP and UDP sockets share, and read without the lock. */
+    private final List<IpAddress> addresses;
+
     private final Names names;
     private final LongSupplier nanoClock;
     private final long origin;
@@ -108,6 +113,7 @@ public final class SocketHost implements AutoCloseable {
             SocketHosts node) {
         RandomGenerator random = node.random();
         this.device = new SocketDevice(device, this);
+        this.addresses = new CopyOnWriteArrayList<>(addresses);
         this.names = names;
         this.nanoClock = node.nanoClock();
         this.origin = nanoClock.getAsLong();
@@ -121,8 +127,8 @@ public final class SocketHost implements AutoCloseable {
         this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
         this.lock = new StackLock(this, this.device, timer, mutex);
         this.cleaner = new SocketCleaner("dunlin-cleaner-" + name);
-        this.tcpSockets = new TcpSockets(this, addresses, routes, random);
-        this.udpSockets = new UdpSockets(this, addresses, routes, multicast);
+        this.tcpSockets = new TcpSockets(this, this.addresses, routes, random);
+        this.udpSockets = new UdpSockets(this, this.addresses, routes, multicast);
         udp.enableMulticast(
                 udpSockets.groups(), (packet, bytes) -> this.device.loopback().add(packet, 0, bytes));
         timer.start();
@@ -362,6 +368,20 @@ public final class SocketHost implements AutoCloseable {
      */
     public void haltThreadsExcept(Predicate<Thread> allowed) {
         lock.haltThreadsExcept(allowed);
+    }
+
+    /** Implements {@link SocketHosts#renumber}. */
+    void renumber(IpAddress from, IpAddress to) {
+        lock();
+        try {
+            addresses.replaceAll(each -> each.equals(from) ? to : each);
+            tcpSockets.bindings().renumber(from, to);
+            tcp.renumber(from, to);
+            udp.renumber(from, to);
+            sctp.renumber(from, to);
+        } finally {
+            unlock();
+        }
     }
 
     boolean isExiting() {

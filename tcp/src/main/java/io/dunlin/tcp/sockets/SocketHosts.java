@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import java.util.Set;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
@@ -87,6 +88,19 @@ public final class SocketHosts {
             Routes routes,
             MulticastLink multicast) {
         return new SocketHost(name, device, addresses, names, routes, multicast, this);
+    }
+
+    /** Replaces a local address of a running stack. Its listeners and UDP sockets follow, and its connections are reset. */
+    public void renumber(SocketHost host, IpAddress from, IpAddress to) {
+        host.renumber(from, to);
+    }
+
+    /**
+     * Resets a stack's connections to remote addresses that have passed to another workload. An attempt to connect fails
+     * only if it was made with a name that {@linkplain Routes#hasLost has lost} the address.
+     */
+    public void onReassigned(SocketHost host, Set<IpAddress> remotes) {
+        host.tcpSockets().onReassigned(remotes);
     }
 
     LongSupplier nanoClock() {

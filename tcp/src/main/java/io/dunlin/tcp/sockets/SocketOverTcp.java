@@ -184,7 +184,7 @@ final class SocketOverTcp extends SocketImpl {
             host.tcpSockets().requireNeighbor(remote.getAddress());
         }
         if (!awaitHandshake(attempt, deadline)) {
-            throw new SocketTimeoutException("Connect timed out");
+            throw new SocketTimeoutException(host.tcpSockets().withOverlap("Connect timed out", remote.getAddress()));
         }
     }
 

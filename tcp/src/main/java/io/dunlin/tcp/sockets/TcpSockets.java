@@ -1,5 +1,9 @@
 package io.dunlin.tcp.sockets;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import io.dunlin.tcp.GroupAddresses;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.TcpConnection;
@@ -59,6 +63,9 @@ public final class TcpSockets {
     private final PortBindings bindings;
     private final Queue<PendingClose> pendingCloses = new ArrayDeque<>();
 
+    /** The host name of each outgoing connection that was not dialed by its address. */
+    private final Map<TcpConnection, String> dialedNames = Collections.synchronizedMap(new WeakHashMap<>());
+
     /**
      * A deferred close operation.
      *
@@ -69,7 +76,7 @@ public final class TcpSockets {
 
     TcpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, RandomGenerator random) {
         this.host = host;
-        this.addresses = List.copyOf(addresses);
+        this.addresses = addresses;
         this.routes = routes;
         this.bindings = new PortBindings(random);
     }
@@ -84,6 +91,10 @@ public final class TcpSockets {
     }
 
     // ------------------------------------------------------------------ binding and listening
+
+    PortBindings bindings() {
+        return bindings;
+    }
 
     /** Binds a local address and port. The caller must hold the socket stack's lock. */
     Binding bind(InetAddress address, int port, boolean isReusable) throws BindException {
@@ -175,10 +186,15 @@ public final class TcpSockets {
     public TcpConnection connect(InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable changed)
             throws IOException {
         IpAddress target = destination(remote.getAddress());
-        IpAddress source = source(local == null ? null : localAddress(local.getAddress()), target);
+        String name = nameOf(remote.getAddress());
         host.lock();
         try {
+            IpAddress source = source(local == null ? null : localAddress(local.getAddress()), target);
             host.requireOpen();
+            if (name != null && routes.hasLost(name, target)) {
+                throw new NoRouteToHostException(
+                        "No route to host: " + target + " no longer belongs to " + name + ": resolve the name again");
+            }
             IntFunction<@Nullable TcpConnection> fromPort =
                     port -> host.tcp().connectFrom(source, port, target, remote.getPort(), changed);
             int ownPort = local == null ? 0 : local.getPort();
@@ -192,17 +208,51 @@ public final class TcpSockets {
                         ? new SocketException("No buffer space available")
                         : new BindException("Cannot assign requested address");
             }
+            if (name != null) {
+                dialedNames.put(connection, name);
+            }
             return connection;
         } finally {
             host.unlock();
         }
     }
 
+    /** Returns the name from which an address was resolved, without a reverse lookup. */
+    private static @Nullable String nameOf(InetAddress address) {
+        String name = new InetSocketAddress(address, 0).getHostString();
+        return name.equals(address.getHostAddress()) ? null : name;
+    }
+
+    /** Implements {@link SocketHosts#onReassigned}. */
+    void onReassigned(Set<IpAddress> remotes) {
+        host.lock();
+        try {
+            for (TcpConnection each : host.tcp().connections()) {
+                String name = dialedNames.get(each);
+                if (remotes.contains(each.remoteAddress())
+                        && (each.state() != TcpState.SYN_SENT || name != null && routes.hasLost(name, each.remoteAddress()))) {
+                    each.onPeerGone();
+                }
+            }
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Adds the cause to the message of a failed connection attempt, if a subnet hides the host. */
+    String withOverlap(String message, InetAddress address) {
+        return message + overlap(nameOf(address), IpAddress.of(address)).map(": "::concat).orElse("");
+    }
+
+    private Optional<String> overlap(@Nullable String name, IpAddress address) {
+        return name == null || addresses.contains(address) ? Optional.empty() : routes.overlap(name, address);
+    }
+
     /** Returns the JDK's exception for a failed connection attempt. If the cause is known, it follows the message. */
     public IOException exceptionFor(TcpFailure failure, TcpConnection attempt) {
         IOException plain = failure.toException();
         Optional<String> cause = plain instanceof ConnectException
-                ? routes.causeOf(failure, attempt.localAddress(), attempt.remoteAddress(), attempt.remotePort())
+                ? routes.causeOf(failure, attempt.localAddress(), attempt.remoteAddress(), attempt.remotePort()).or(() -> overlap(dialedNames.get(attempt), attempt.remoteAddress()))
                 : Optional.empty();
         return cause.isEmpty() ? plain : new ConnectException(plain.getMessage() + ": " + cause.get());
     }
@@ -235,7 +285,7 @@ public final class TcpSockets {
      */
     public void requireNeighbor(InetAddress address) throws NoRouteToHostException {
         if (routes.isUnassigned(IpAddress.of(address))) {
-            throw new NoRouteToHostException("No route to host");
+            throw new NoRouteToHostException(withOverlap("No route to host", address));
         }
     }
 

@@ -27,7 +27,7 @@ public final class UdpSockets {
 
     UdpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, @Nullable MulticastLink link) {
         this.host = host;
-        this.addresses = List.copyOf(addresses);
+        this.addresses = addresses;
         this.routes = routes;
         this.link = link;
         this.groups = link == null ? GroupAddresses.NONE : GroupAddresses.withBroadcasts(link.broadcastAddresses());

@@ -1,5 +1,6 @@
 package io.dunlin.node.network.endpoints;
 
+import java.util.List;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -30,9 +31,7 @@ public final class Attachment {
     private final NodeLock lock;
     private final Platform platform;
     private final NetworkState network;
-    private final EndpointSpec spec;
-    private final EndpointOptions options;
-    private final boolean outlivesNode;
+    private final EndpointRequest request;
     private final PacketDevice device;
     private final EndpointGroups groups;
     private final Function<MemoryDevice, SocketHost> openSockets;
@@ -42,6 +41,9 @@ public final class Attachment {
 
     /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
     private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
+
+    /** Replaced under the node's lock if the endpoint moves to other addresses. */
+    private volatile EndpointSpec spec;
 
     @GuardedBy("lock")
     private EndpointRecord record;
@@ -71,9 +73,8 @@ public final class Attachment {
         this.lock = lock;
         this.platform = platform;
         this.network = network;
+        this.request = request;
         this.spec = request.spec();
-        this.options = request.options();
-        this.outlivesNode = request.outlivesNode();
         this.device = device;
         this.groups = groups;
         this.openSockets = openSockets;
@@ -107,6 +108,20 @@ public final class Attachment {
     /** Returns the specification, including the allocated addresses. */
     public EndpointSpec spec() {
         return spec;
+    }
+
+    /** Returns what the endpoint was attached with, including its first addresses. */
+    public EndpointRequest request() {
+        return request;
+    }
+
+    /** Replaces the addresses in the specification, the record and the multicast membership. */
+    public void setAddresses(List<IpAddress> addresses) {
+        synchronized (lock) {
+            spec = request.withAddresses(addresses).spec();
+            record = record.withAddresses(addresses);
+            Optional.ofNullable(groups.member()).ifPresent(member -> member.setAddresses(addresses));
+        }
     }
 
     public String name() {
@@ -145,11 +160,11 @@ public final class Attachment {
     }
 
     public EndpointOptions options() {
-        return options;
+        return request.options();
     }
 
     public boolean outlivesNode() {
-        return outlivesNode;
+        return request.outlivesNode();
     }
 
     public synchronized MemoryDevice packets() {

@@ -1,5 +1,6 @@
 package io.dunlin.node.network.endpoints;
 
+import io.dunlin.node.state.peers.Claim;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.NetworkOptions;
@@ -170,6 +171,26 @@ public final class NetworkState {
         }
     }
 
+    /** Returns the endpoints that are retained for failed nodes. */
+    public List<Claim> retainedEndpoints() {
+        synchronized (lock) {
+            return peers.endpoints(vni, Claim::isRetained);
+        }
+    }
+
+    /** Returns whether this node routes the addresses of a gossiped endpoint to that endpoint. */
+    public boolean isRoutedTo(PeerEndpoint endpoint) {
+        synchronized (lock) {
+            for (IpAddress address : endpoint.addresses()) {
+                Claim holder = peers.routedClaim(vni, address);
+                if (holder == null || !RowKey.name(holder.key()).equals(endpoint.name()) || definitions.ownerOf(vni, address) != null) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
     public int peerEndpointCount() {
         synchronized (lock) {
             return peers.count(vni);
@@ -183,11 +204,18 @@ public final class NetworkState {
                 throw new IllegalStateException(
                         "network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
             }
+            requireUnowned(name, addresses);
+        }
+    }
+
+    /** Checks that the addresses are assignable, and that no service and no other local or static endpoint has them. */
+    public void requireUnowned(String name, List<IpAddress> addresses) {
+        synchronized (lock) {
             for (IpAddress address : addresses) {
                 String subject = "endpoint \"" + name + "\"";
                 plan.require(subject, address);
                 String owner = owners.get(address);
-                if (owner != null) {
+                if (owner != null && !owner.equals(name)) {
                     throw new IllegalStateException(
                             subject + ": address " + address + " is already used by endpoint \"" + owner + "\"");
                 }

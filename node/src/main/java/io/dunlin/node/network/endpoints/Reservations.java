@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Keeps addresses of a network allocated for endpoints that are not attached yet. Thread-safe. */
-public record Reservations(NodeLock lock, NodeMembership membership, NetworkState network) {
+public record Reservations(NodeLock lock, NodeMembership membership, NetworkState network, SelfAssignment assignment) {
     public void reserve(EndpointSpec endpoint) {
         synchronized (lock) {
             if (network.isClosed() || network.endpoint(endpoint.name()) != null) {
@@ -42,7 +42,7 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
                 }
             }
         }
-        return membership.addresses().attach(network.name(), reservation, wanted);
+        return assignment.allocate(reservation, wanted);
     }
 
     public void returnAddresses(String reservation) {
@@ -53,8 +53,11 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
         }
     }
 
-    /** Returns why the network's owner has rejected the addresses of an endpoint, or empty if they are valid. */
+    /** Returns why an endpoint has lost its allocated addresses, or empty if they are valid. */
     public Optional<String> refusal(Attachment endpoint) {
+        if (assignment.isEnabled()) {
+            return endpoint.request().isDynamic() ? assignment.lossOf(endpoint) : Optional.empty();
+        }
         String holder = endpoint.options().reservation().orElse(endpoint.name());
         return membership.addresses().refusal(network.name(), holder);
     }

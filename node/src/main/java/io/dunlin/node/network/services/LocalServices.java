@@ -1,5 +1,6 @@
 package io.dunlin.node.network.services;
 
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Service;
@@ -36,6 +37,7 @@ public final class LocalServices {
     private final NodeMembership membership;
     private final NetworkState network;
     private final ServicePolicies policies;
+    private final SelfAssignment assignment;
 
     @GuardedBy("lock")
     private final KnownServices known;
@@ -54,13 +56,14 @@ public final class LocalServices {
             NodeLock lock,
             NodeMembership membership,
             NetworkState network,
-            ServicePolicies policies,
+            ServicePolicies policies, SelfAssignment assignment,
             KnownServices known) {
         this.env = env;
         this.lock = lock;
         this.membership = membership;
         this.network = network;
         this.policies = policies;
+        this.assignment = assignment;
         this.known = known;
     }
 
@@ -68,11 +71,15 @@ public final class LocalServices {
     public final class Announced {
         private final FacadeSlot facade = new FacadeSlot();
 
+        /** Whether the caller has left the choice of the virtual IPs to the node. */
+        private final boolean isDynamic;
+
         /** The definition, which is replaced if an older service with the same name is discovered. */
         @GuardedBy("lock")
         private ServiceRecord record;
 
-        private Announced(ServiceRecord record) {
+        private Announced(ServiceRecord record, boolean isDynamic) {
+            this.isDynamic = isDynamic;
             this.record = record;
         }
 
@@ -167,7 +174,7 @@ public final class LocalServices {
             try (var _ = lock.change()) {
                 requireFree(requested, name);
                 ServiceRecord existing = known.definitions().oldest(name);
-                return existing == null ? null : join(requested, name, existing);
+                return existing == null ? null : join(requested, existing);
             }
         }
     }
@@ -177,7 +184,7 @@ public final class LocalServices {
         String holder = HolderNames.ofVips(requested.name());
         // The allocation may block, so it precedes the change.
         List<IpAddress> vips =
-                isVip ? membership.addresses().attach(network.name(), holder, requested.vips()) : List.of();
+                isVip ? assignment.allocate(holder, requested.vips()) : List.of();
         try {
             synchronized (lock) {
                 try (var _ = lock.change()) {
@@ -191,7 +198,7 @@ public final class LocalServices {
                             ServiceConflicts.with(requested, requested.name(), vips),
                             env.name(),
                             env.wallClock().getAsLong());
-                    return register(name, created);
+                    return register(requested, created);
                 }
             }
         } catch (RuntimeException e) {
@@ -201,10 +208,10 @@ public final class LocalServices {
     }
 
     @GuardedBy("lock")
-    private Announced join(ServiceSpec requested, NameInNetwork name, ServiceRecord existing) {
+    private Announced join(ServiceSpec requested, ServiceRecord existing) {
         requireMatching(requested, existing);
         claimVips(existing);
-        return register(name, existing);
+        return register(requested, existing);
     }
 
     private void requireMatching(ServiceSpec requested, ServiceRecord existing) {
@@ -217,10 +224,11 @@ public final class LocalServices {
     }
 
     @GuardedBy("lock")
-    private Announced register(NameInNetwork name, ServiceRecord record) {
-        var service = new Announced(record);
-        services.put(name, service);
+    private Announced register(ServiceSpec requested, ServiceRecord record) {
+        var service = new Announced(record, requested.vips().isEmpty());
+        services.put(nameOf(requested), service);
         announce(record);
+        moveIfLost(service);
         return service;
     }
 
@@ -282,6 +290,37 @@ public final class LocalServices {
                             ServiceConflicts.describe(oldest.spec()));
                 }
             });
+        }
+    }
+
+    /** Moves the services that have lost a conflict to free virtual IPs. Call this within a change. */
+    public void resolveConflicts() {
+        synchronized (lock) {
+            if (assignment.isEnabled()) {
+                for (Announced service : services.values()) {
+                    moveIfLost(service);
+                }
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void moveIfLost(Announced service) {
+        ServiceRecord own = service.record();
+        String name = own.spec().name();
+        if (!service.isDynamic || !assignment.isEnabled() || !own.equals(known.definitions().oldest(nameOf(own.spec())))) {
+            return;
+        }
+        Optional<List<IpAddress>> free = assignment.lossOf(own).flatMap(loss -> assignment.replace(HolderNames.ofVips(name), loss));
+        if (free.isPresent()) {
+            service.setRecord(own.replacedBy(ServiceConflicts.with(own.spec(), name, free.get()), env.name()));
+            announce(service.record());
+        }
+    }
+
+    public List<ServiceRecord> records() {
+        synchronized (lock) {
+            return services.values().stream().map(Announced::record).toList();
         }
     }
 

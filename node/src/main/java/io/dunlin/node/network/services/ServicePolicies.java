@@ -1,5 +1,7 @@
 package io.dunlin.node.network.services;
 
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Optional;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
@@ -220,6 +222,15 @@ public final class ServicePolicies {
             }
             learn();
             endpointGuards.update(endpoint, policiesOf(endpoint));
+        }
+    }
+
+    /** Guards an endpoint at its new addresses. Call this before their routes are published. */
+    public void moved(Attachment endpoint, List<IpAddress> previous) {
+        synchronized (lock) {
+            List<IpAddress> current = endpoint.spec().addresses();
+            Optional<OutsideClients> clients = Optional.ofNullable(outsideClients.get(endpoint));
+            guards.move(network.vni(), previous, current, () -> clients.ifPresent(each -> each.moveTo(current.getFirst())));
         }
     }
 

@@ -67,7 +67,7 @@ record EndpointNames(
         return LegalName.mayBeExternal(host)
                 ? Optional.empty()
                 : network.peerEndpoints(_ -> true).stream()
-                        .filter(peer -> peer.name().equalsIgnoreCase(host))
+                        .filter(peer -> peer.name().equalsIgnoreCase(host) && network.isRoutedTo(peer))
                         .map(PeerEndpoint::addresses)
                         .findFirst();
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
  * addresses are routable if the endpoint has an egress gateway or DNS interception.
  */
-record EndpointRoutes(NetworkState network, FailureCauses causes, EndpointOptions options) implements Routes {
+record EndpointRoutes(NetworkState network, FailureCauses causes, DialedNames dialed, EndpointOptions options) implements Routes {
     @Override
     public boolean hasRoute(IpAddress address) {
         return options.hasGateway()
@@ -27,5 +27,15 @@ record EndpointRoutes(NetworkState network, FailureCauses causes, EndpointOption
     @Override
     public boolean isUnassigned(IpAddress address) {
         return network.isUnassigned(address);
+    }
+
+    @Override
+    public boolean hasLost(String host, IpAddress address) {
+        return dialed.hasLost(host, address);
+    }
+
+    @Override
+    public Optional<String> overlap(String host, IpAddress address) {
+        return dialed.overlap(host, address);
     }
 }

@@ -18,10 +18,10 @@ public record NetworkSockets(
         ServiceCatalog services,
         StaticRemotes remotes,
         IsolatedEndpoints isolated,
-        FailureCauses causes) {
+        FailureCauses causes, DialedNames dialed) {
     public SocketHost open(EndpointSpec spec, EndpointOptions options, MemoryDevice device, EndpointGroups groups) {
         var names = new EndpointNames(network, services, remotes, isolated, causes, spec.name());
-        var routes = new EndpointRoutes(network, causes, options);
+        var routes = new EndpointRoutes(network, causes, dialed, options);
         return network.options().hasMulticast()
                 ? hosts.open(spec.name(), device, spec.addresses(), names, routes, groups)
                 : hosts.open(spec.name(), device, spec.addresses(), names, routes);

@@ -66,6 +66,22 @@ public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout)
         return count.get();
     }
 
+    /** Moves an endpoint's sockets from its current addresses to new ones, of which there is one for each IP version. */
+    public void renumber(Attachment endpoint, List<IpAddress> addresses) {
+        for (IpAddress from : endpoint.spec().addresses()) {
+            for (IpAddress to : addresses) {
+                if (from.isIpv4() == to.isIpv4() && !from.equals(to)) {
+                    endpoint.startedSockets().ifPresent(host -> hosts.renumber(host, from, to));
+                }
+            }
+        }
+    }
+
+    /** Ends the endpoints' connections to the previous holders of addresses. */
+    public void onReassigned(List<Attachment> endpoints, Set<IpAddress> addresses) {
+        hostsOf(endpoints).forEach(host -> hosts.onReassigned(host, addresses));
+    }
+
     /** Makes the peers reset those of the endpoints' connections that they do not know. */
     public void probe(List<Attachment> endpoints, Set<IpAddress> peers) {
         forEachConnection(endpoints, connection -> {

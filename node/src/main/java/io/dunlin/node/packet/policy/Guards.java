@@ -118,6 +118,18 @@ public final class Guards {
         }
     }
 
+    /**
+     * Moves an endpoint's rules and flows to its new addresses.
+     *
+     * @param between runs while both the old and the new addresses are guarded
+     */
+    public void move(Vni vni, List<IpAddress> from, List<IpAddress> to, Runnable between) {
+        Guard guard = find(vni, from);
+        publish(vni, to, guard);
+        between.run();
+        publish(vni, from.stream().filter(address -> !to.contains(address)).toList(), null);
+    }
+
     /** Returns the number of packets that the service's rules have denied on this node. Thread-safe. */
     public long denied(Vni vni, String service) {
         Counts found = counts.get(serviceOf(vni, service));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutsideClients {
     private final Guards guards;
     private final int vni;
-    private final IpAddress endpoint;
+    private volatile IpAddress endpoint;
 
     /** The rules at the time of {@link #freeze}. The write of {@link #isFrozen} publishes them. */
     private Guard.@Nullable Rules frozen;
@@ -53,14 +53,23 @@ public final class OutsideClients {
         isFrozen = true;
     }
 
+    /** Follows the endpoint to another address. Call this while both addresses are guarded. */
+    public void moveTo(IpAddress address) {
+        endpoint = address;
+    }
+
     private static boolean hasRule(Guard.Rules rules, int protocol, int port, InetAddress client) {
         IpAddress address = IpAddress.of(client);
         return rules.compiled().forClient(address.high(), address.low(), PortSet.target(protocol, port)) != null;
     }
 
     private Guard.@Nullable Rules rules() {
-        // The guard is read first, so that its removal is never seen without the preceding freeze.
-        Guard guard = guards.get(vni, endpoint.high(), endpoint.low());
+        // The guard is read first, so that its removal is never seen without the preceding freeze or move.
+        IpAddress address = endpoint;
+        Guard guard = guards.get(vni, address.high(), address.low());
+        if (!address.equals(endpoint)) {
+            return rules();
+        }
         if (isFrozen) {
             return frozen;
         }

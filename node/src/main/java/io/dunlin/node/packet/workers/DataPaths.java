@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * their counters are summed. Methods may be called from any thread, but not concurrently. The methods for paths, control
  * frames and links are thread-safe.
  */
-public final class DataPaths implements AutoCloseable {
+public final class DataPaths implements RouteReaders, AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(DataPaths.class);
     private static final int MAX_TTL = 255;
 
@@ -283,7 +283,18 @@ public final class DataPaths implements AutoCloseable {
         all.getFirst().wake();
     }
 
-    /** Wakes the workers after a new forwarding table has been published, because they may have kept SYNs for it. */
+    @Override
+    public void awaitBatches() {
+        try {
+            for (DataPath path : all) {
+                path.callInNamespace(() -> true);
+            }
+        } catch (IOException e) {
+            throw new AssertionError("an empty task cannot fail", e);
+        }
+    }
+
+    @Override
     public void onRoutesChanged() {
         all.forEach(DataPath::wake);
     }

@@ -265,7 +265,8 @@ final class AddressAllocator {
         var unannounced = new TreeSet<>(Unannounced.ORDER);
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
-            if (own != null) {
+            // An ownerless network needs no records, unless a node of an earlier version has asked for an address.
+            if (own != null && (!own.isOwnerless() || audited.containsKey(network))) {
                 audited.put(network, own);
                 Map<Holder, List<IpAddress>> announced = announced(own);
                 recordAnnounced(network, own, announced);

@@ -91,6 +91,26 @@ public interface AddressAuthority {
         return false;
     }
 
+    /** Returns whether this node may choose its own addresses in an open network. Does not block. */
+    default boolean isSelfAssigning(String network) {
+        return false;
+    }
+
+    /** Returns whether a live node allocates the addresses of an open network. Does not block. */
+    default boolean hasLiveOwner(String network) {
+        return true;
+    }
+
+    /** Returns the static and self-assigned addresses of this node, by the name of their holder. Does not block. */
+    default Map<String, List<IpAddress>> claims(String network) {
+        return Map.of();
+    }
+
+    /** Returns why an open network cannot merge with an older one of the same name. Does not block. */
+    default Optional<String> supersession(String network) {
+        return Optional.empty();
+    }
+
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 

@@ -68,6 +68,7 @@ final class AddressLedger {
     private long startedMillis;
 
     private boolean isChanged;
+    private boolean createsOwnerless;
 
     /**
      * The addresses allocated to one endpoint or service.
@@ -112,6 +113,11 @@ final class AddressLedger {
 
     // Networks.
 
+    /** Makes the networks that this node creates {@linkplain NetworkRecord#isOwnerless ownerless}. */
+    void createOwnerlessNetworks() {
+        createsOwnerless = true;
+    }
+
     Map<String, NetworkRecord> networks() {
         return networks;
     }
@@ -153,7 +159,7 @@ final class AddressLedger {
             }
         }
         var record = new NetworkRecord(
-                vni, subnets, requested.isEncrypted(), requested.isInternal(), options.hasMulticast(), self, since);
+                vni, subnets, requested.isEncrypted(), requested.isInternal(), options.hasMulticast(), self, since, createsOwnerless);
         learn(requested.name(), record);
         return new Granted<>(record);
     }

@@ -126,6 +126,10 @@ final class AddressProtocol {
         return allocator.reclaim(node);
     }
 
+    NetworkDefinitions definitions() {
+        return definitions;
+    }
+
     AddressLedger ledger() {
         return ledger;
     }

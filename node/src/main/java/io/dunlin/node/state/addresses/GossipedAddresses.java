@@ -1,5 +1,7 @@
 package io.dunlin.node.state.addresses;
 
+import java.util.Collections;
+import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
@@ -55,6 +57,7 @@ public final class GossipedAddresses implements AddressAuthority {
     private static final int MILLIS_SHIFT = 10;
 
     private final String self;
+    private final boolean isSelfAssigning;
     private final AddressCluster cluster;
     private final AddressProtocol protocol;
     /** How long a caller waits for the result of an operation. This timeout expires only if the disk is failing. */
@@ -68,9 +71,13 @@ public final class GossipedAddresses implements AddressAuthority {
     /** The names of the networks that are open or being opened. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
+    /** The static and self-assigned addresses, by network and holder. */
+    private final Map<String, Map<String, List<IpAddress>>> claims = new ConcurrentHashMap<>();
+
     private GossipedAddresses(
-            String self, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
+            String self, boolean isSelfAssigning, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
         this.self = self;
+        this.isSelfAssigning = isSelfAssigning;
         this.cluster = cluster;
         this.protocol = protocol;
         this.timeout = timeout;
@@ -89,7 +96,7 @@ public final class GossipedAddresses implements AddressAuthority {
      * @throws IOException if the state file exists but is unusable
      */
     public static GossipedAddresses start(
-            NodeConfig config,
+            NodeConfig config, boolean isSelfAssigning,
             IpAddress dataPath,
             AddressCluster cluster,
             LongSupplier nanoClock,
@@ -107,6 +114,10 @@ public final class GossipedAddresses implements AddressAuthority {
         } catch (IOException e) {
             throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
         }
+        // An owner is useful only if it knows more than gossip does.
+        if (isSelfAssigning && file == null && config.pools().ranges().exclusions().isEmpty()) {
+            ledger.createOwnerlessNetworks();
+        }
         var times = AddressTimes.of(config.pools(), config.gossip(), nanoClock.getAsLong());
         var protocol = new AddressProtocol(
                 config.name(),
@@ -117,7 +128,7 @@ public final class GossipedAddresses implements AddressAuthority {
                 nanoClock,
                 Math.clamp(wallClock.getAsLong() << MILLIS_SHIFT, Attempt.SEEN, Attempt.LAST / 2),
                 errors);
-        var started = new GossipedAddresses(config.name(), cluster, protocol, times.maxOperationTime(), errors);
+        var started = new GossipedAddresses(config.name(), isSelfAssigning, cluster, protocol, times.maxOperationTime(), errors);
         started.agent.execute(protocol::start);
         started.agent.repeat(started::tickInterval, started::tick);
         cluster.watchNetworks(started::onNetworksChanged);
@@ -283,6 +294,7 @@ public final class GossipedAddresses implements AddressAuthority {
     @Override
     public void close(String network) {
         openOptions.remove(network);
+        claims.remove(network);
         agent.execute(() -> protocol.close(network));
         claimed.remove(network); // The next open is queued behind the close.
     }
@@ -294,7 +306,7 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IllegalStateException("network \"" + network + "\" cannot accept new endpoints: " + conflict);
         }
         if (!wanted.isEmpty()) {
-            agent.execute(() -> protocol.attach(network, endpoint, wanted, false, _ -> {}));
+            claimAddresses(network, Map.of(endpoint, wanted), false);
             return wanted;
         }
         AddressRequests.Outcome outcome;
@@ -322,12 +334,45 @@ public final class GossipedAddresses implements AddressAuthority {
 
     @Override
     public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
-        agent.execute(
-                () -> endpoints.forEach((name, addresses) -> protocol.attach(network, name, addresses, true, _ -> {})));
+        claimAddresses(network, endpoints, true);
+    }
+
+    private void claimAddresses(String network, Map<String, List<IpAddress>> holders, boolean isQuiet) {
+        claims.computeIfAbsent(network, _ -> new ConcurrentHashMap<>()).putAll(holders);
+        if (!isOwnerless(network)) {
+            agent.execute(() -> holders.forEach((name, addresses) -> protocol.attach(network, name, addresses, isQuiet, _ -> {})));
+        }
+    }
+
+    @Override
+    public Map<String, List<IpAddress>> claims(String network) {
+        return Collections.unmodifiableMap(claims.getOrDefault(network, Map.of()));
+    }
+
+    private boolean isOwnerless(String network) {
+        return protocol.definitions().find(network).filter(NetworkRecord::isOwnerless).isPresent();
+    }
+
+    @Override
+    public boolean isSelfAssigning(String network) {
+        return isSelfAssigning || isOwnerless(network);
+    }
+
+    @Override
+    public boolean hasLiveOwner(String network) {
+        return protocol.definitions().find(network)
+                .filter(record -> !record.isOwnerless() && (record.owner().equals(self) || cluster.isAlive(record.owner())))
+                .isPresent();
+    }
+
+    @Override
+    public Optional<String> supersession(String network) {
+        return protocol.definitions().supersession(network);
     }
 
     @Override
     public void detach(String network, String endpoint) {
+        Optional.ofNullable(claims.get(network)).ifPresent(holders -> holders.remove(endpoint));
         agent.execute(() -> protocol.detach(network, endpoint));
     }
 

@@ -1,5 +1,8 @@
 package io.dunlin.node.state.addresses;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Optional;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.Refusal;
@@ -43,7 +46,8 @@ final class NetworkDefinitions {
     private final Outbox outbox;
 
     private final Map<String, PendingJoin> pendingJoins = new LinkedHashMap<>();
-    private final Map<String, Open> open = new TreeMap<>();
+    private final Map<String, Open> open = new ConcurrentSkipListMap<>();
+    private final Map<String, String> supersessions = new ConcurrentHashMap<>();
     private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
     private final Map<String, NetworkRecord> announced = new HashMap<>();
     private final Map<String, Long> unusedSince = new HashMap<>();
@@ -117,6 +121,7 @@ final class NetworkDefinitions {
         if (opening != null && opening.tentative != null) {
             drop(network);
         }
+        supersessions.remove(network);
         if (open.remove(network) == null) {
             return;
         }
@@ -129,6 +134,16 @@ final class NetworkDefinitions {
             unusedSince.remove(network);
         }
         tick(now);
+    }
+
+    /** Returns the definition of an open network. Thread-safe. */
+    Optional<NetworkRecord> find(String network) {
+        return Optional.ofNullable(open.get(network)).map(Open::record);
+    }
+
+    /** Implements {@link AddressAuthority#supersession}. Thread-safe. */
+    Optional<String> supersession(String network) {
+        return Optional.ofNullable(supersessions.get(network));
     }
 
     /** Returns the name of the node that allocates the network's addresses, or null if it is unknown. */
@@ -356,6 +371,12 @@ final class NetworkDefinitions {
         NetworkRecord oldest = remoteRecords.get(name);
         if (here == null) {
             return;
+        }
+        if (oldest != null && oldest.isOlderThan(here.record()) && !oldest.isCompatibleWith(here.record()) && !here.isVniExplicit()) {
+            supersessions.put(name, "it has " + here.record().describe() + ", but other members are in an older one with "
+                    + oldest.describe() + ": restart this node to join that one, and configure the same subnet on all members");
+        } else {
+            supersessions.remove(name);
         }
         if (oldest != null && oldest.isOlderThan(here.record())) {
             if (oldest.isCompatibleWith(here.record())) {

@@ -28,9 +28,7 @@ public final class GroupMember {
 
     private final Vni vni;
     private final String subject;
-    private final IpAddress[] addresses;
-    private final @Nullable IpAddress ipv4;
-    private final @Nullable IpAddress ipv6;
+    private volatile List<IpAddress> addresses;
     private final Route.Local route;
     private final RateLimit copies = newCopyLimit();
     private final RateLimit records = new RateLimit(RECORDS_PER_SECOND, RECORD_BURST);
@@ -40,10 +38,7 @@ public final class GroupMember {
     public GroupMember(Vni vni, String name, List<IpAddress> addresses, PacketDevice device) {
         this.vni = vni;
         this.subject = "endpoint \"" + name + "\" (VNI " + vni + ")";
-        this.addresses = addresses.toArray(IpAddress[]::new);
-        this.ipv4 = addresses.stream().filter(IpAddress::isIpv4).findFirst().orElse(null);
-        this.ipv6 =
-                addresses.stream().filter(each -> !each.isIpv4()).findFirst().orElse(null);
+        this.addresses = List.copyOf(addresses);
         this.route = new Route.Local(
                 device, MacAddress.ofEndpoint(addresses.getFirst().low()));
     }
@@ -63,12 +58,24 @@ public final class GroupMember {
 
     /** Returns the endpoint's first address of an IP version, or null if it has none. */
     public @Nullable IpAddress address(boolean isIpv4) {
-        return isIpv4 ? ipv4 : ipv6;
+        List<IpAddress> all = addresses;
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).isIpv4() == isIpv4) {
+                return all.get(i);
+            }
+        }
+        return null;
+    }
+
+    public void setAddresses(List<IpAddress> changed) {
+        addresses = List.copyOf(changed);
     }
 
     /** Returns whether the address is one of the endpoint's. */
     public boolean hasAddress(long high, long low) {
-        for (IpAddress address : addresses) {
+        List<IpAddress> all = addresses;
+        for (int i = 0; i < all.size(); i++) {
+            IpAddress address = all.get(i);
             if (address.low() == low && address.high() == high) {
                 return true;
             }

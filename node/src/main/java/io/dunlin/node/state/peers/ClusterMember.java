@@ -336,6 +336,11 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.config();
     }
 
+    /** Returns the generation with which other nodes see this node's rows. */
+    public long generation() {
+        return gossip.tables().generation();
+    }
+
     /** Returns whether all gossip traffic is encrypted. */
     public boolean isEncrypted() {
         return gossip.keyRing().isPresent();

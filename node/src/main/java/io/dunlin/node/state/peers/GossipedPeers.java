@@ -75,8 +75,6 @@ public final class GossipedPeers implements RowConsumer {
         void left(Claim claim);
     }
 
-    private record NetworkAddress(Vni vni, IpAddress address) {}
-
     /** A node that has announced itself or an endpoint. */
     private static final class Peer {
         /** The node's VTEP address, or null if the node has not announced a usable address. */
@@ -366,7 +364,7 @@ public final class GossipedPeers implements RowConsumer {
         return isRoutedByGossip(vni, address) ? claims.best(vni, address) : null;
     }
 
-    private boolean isRoutedByGossip(Vni vni, IpAddress address) {
+    public boolean isRoutedByGossip(Vni vni, IpAddress address) {
         Addresses network = networks.get(vni);
         return network != null && network.admits(address) && !network.isTaken(address);
     }

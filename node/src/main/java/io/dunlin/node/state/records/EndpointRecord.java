@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * version 3, used if either of these fields is set, even without a service, adds:
  * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
  * version 4, used if a flag is set or a backend has closed TCP ports, even without a service, adds:
- * flags (1): 1 starting, 2 user-space TCP │ closed ports: count (1), each: first (2), last (2)
+ * flags (1): 1 starting, 2 user-space TCP, 4 movable │ closed ports: count (1), each: first (2), last (2)
  * version 5, used for an endpoint with labels, even without a service, adds:
  * labels: count (1), each, sorted by key: length (1), key │ length (1), value
  * </pre>
@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param reservation the name to which the addresses are allocated, or an empty string for the endpoint's own name
  * @param labels the endpoint's own labels, within the limits of {@link EndpointOptions#label}
  * @param hasUserSpaceTcp whether the endpoint's TCP stack runs in the node's process, and therefore ends with it
+ * @param isMovable whether the endpoint takes other addresses, while it runs, if it loses a conflict
  */
 public record EndpointRecord(
         Vni vni,
@@ -53,7 +54,8 @@ public record EndpointRecord(
         List<String> additionalServices,
         String reservation,
         Map<String, String> labels,
-        boolean hasUserSpaceTcp) {
+        boolean hasUserSpaceTcp,
+        boolean isMovable) {
     public static final String TABLE = "endpoint";
 
     /**
@@ -71,6 +73,7 @@ public record EndpointRecord(
     // Flags. Unknown flags are ignored.
     private static final int STARTING = 1;
     private static final int USER_SPACE_TCP = 2;
+    private static final int MOVABLE = 4;
 
     /**
      * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
@@ -102,6 +105,11 @@ public record EndpointRecord(
         labels = validLabels(labels);
     }
 
+    /** Creates a record for an endpoint that cannot move. */
+    public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses, @Nullable ServiceRole role, List<String> additionalServices, String reservation, Map<String, String> labels, boolean hasUserSpaceTcp) {
+        this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, false);
+    }
+
     /** Creates a record for an endpoint without labels. */
     public EndpointRecord(
             Vni vni,
@@ -123,12 +131,16 @@ public record EndpointRecord(
 
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp);
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
     }
 
     /** Returns a copy of this record with the given labels. */
     public EndpointRecord withLabels(Map<String, String> labels) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp);
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+    }
+
+    public EndpointRecord withAddresses(List<IpAddress> addresses) {
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */
@@ -177,7 +189,7 @@ public record EndpointRecord(
             out.string(reservation);
         }
         if (version >= WITH_READINESS) {
-            out.number((readiness.isStarting() ? STARTING : 0) | (hasUserSpaceTcp ? USER_SPACE_TCP : 0), 1)
+            out.number((readiness.isStarting() ? STARTING : 0) | (hasUserSpaceTcp ? USER_SPACE_TCP : 0) | (isMovable ? MOVABLE : 0), 1)
                     .number(readiness.closedPorts().size(), 1);
             readiness
                     .closedPorts()
@@ -194,7 +206,7 @@ public record EndpointRecord(
         if (!labels.isEmpty()) {
             return WITH_LABELS;
         }
-        if (hasUserSpaceTcp || !readiness.equals(Readiness.READY)) {
+        if (hasUserSpaceTcp || isMovable || !readiness.equals(Readiness.READY)) {
             return WITH_READINESS;
         }
         if (!additionalServices.isEmpty() || !reservation.isEmpty()) {
@@ -231,7 +243,7 @@ public record EndpointRecord(
                         additionalServices,
                         reservation,
                         labels,
-                        (flags & USER_SPACE_TCP) != 0))
+                        (flags & USER_SPACE_TCP) != 0, (flags & MOVABLE) != 0))
                 : Optional.empty();
     }
 

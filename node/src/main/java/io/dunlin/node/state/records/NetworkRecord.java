@@ -15,7 +15,7 @@ import java.util.Optional;
  * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
  * node announces it, so that it survives the absence of its owner.
  * <pre>
- * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 ownerless │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param owner the node that allocates the network's addresses
  * @param createdAtMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
  *     wins
+ * @param isOwnerless whether all nodes choose their own addresses. The owner then serves only those of 0.4.0 and earlier
  */
 public record NetworkRecord(
         Vni vni,
@@ -32,27 +33,35 @@ public record NetworkRecord(
         boolean isInternal,
         boolean hasMulticast,
         String owner,
-        long createdAtMillis) {
+        long createdAtMillis,
+        boolean isOwnerless) {
     public static final String TABLE = "network";
 
     /**
-     * Orders network definitions from oldest to newest. The order is the same on every node. A node of version 0.2.0
-     * announces its copy of a definition without the multicast flag, so the copy with the flag comes first.
+     * Orders network definitions from oldest to newest. The order is the same on every node. A node of an earlier version
+     * announces its copy of a definition without the flags that it does not know, so a copy with them comes first.
      */
     static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
             .thenComparing(NetworkRecord::owner)
-            .thenComparing(record -> !record.hasMulticast());
+            .thenComparing(record -> !record.hasMulticast())
+.thenComparing(record -> !record.isOwnerless());
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
     private static final int INTERNAL = 2;
     private static final int MULTICAST = 4;
+    private static final int OWNERLESS = 8;
     private static final int VNI_BYTES = 3;
     private static final int TIME_BYTES = 6;
     private static final int MAX_SUBNETS = 2;
 
     public NetworkRecord {
         subnets = List.copyOf(subnets);
+    }
+
+    /** Creates the record of a network whose owner allocates its addresses. */
+    public NetworkRecord(Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, boolean hasMulticast, String owner, long createdAtMillis) {
+        this(vni, subnets, isEncrypted, isInternal, hasMulticast, owner, createdAtMillis, false);
     }
 
     public boolean isOlderThan(NetworkRecord other) {
@@ -87,13 +96,13 @@ public record NetworkRecord(
     /** Returns a human-readable description. */
     public String describe() {
         return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
-                + (hasMulticast ? ", multicast" : "") + ", owner " + owner;
+                + (hasMulticast ? ", multicast" : "") + (isOwnerless ? ", created by " : ", owner ") + owner;
     }
 
     public Bytes encode() {
         return new RecordWriter()
                 .number(VERSION, 1)
-                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0), 1)
+                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0) | (isOwnerless ? OWNERLESS : 0), 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)
                 .string(owner)
@@ -121,7 +130,7 @@ public record NetworkRecord(
                 (flags & INTERNAL) != 0,
                 (flags & MULTICAST) != 0,
                 owner,
-                since));
+since, (flags & OWNERLESS) != 0));
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */

@@ -72,6 +72,14 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
         return spec.vips();
     }
 
+    /**
+     * Returns a definition that replaces this one on all nodes. It is dated a millisecond earlier, because the oldest wins
+     * in every version, also against the copies that are retained for failed nodes.
+     */
+    public ServiceRecord replacedBy(ServiceSpec changed, String node) {
+        return new ServiceRecord(vni, changed, node, Math.max(0, createdAtMillis - 1));
+    }
+
     public boolean isOlderThan(ServiceRecord other) {
         return OLDEST_FIRST.compare(this, other) < 0;
     }

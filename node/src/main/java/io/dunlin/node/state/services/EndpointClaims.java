@@ -38,6 +38,7 @@ final class EndpointClaims {
     /** The maximum number of endpoints to list in a warning about a duplicate name. */
     private static final int MAX_LISTED = 4;
 
+    private final AddressHolders holders;
     private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
     private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
     private final Map<Drained, Drain> drains = new HashMap<>();
@@ -46,6 +47,10 @@ final class EndpointClaims {
     private record Drained(String owner, String key) {}
 
     private record Drain(ServiceRole role, long untilNanos) {}
+
+    EndpointClaims(AddressHolders holders) {
+        this.holders = holders;
+    }
 
     static NameInNetwork nameOf(Claim claim) {
         return NameInNetwork.of(claim.endpoint().vni(), text(claim));
@@ -126,7 +131,7 @@ final class EndpointClaims {
         removedWhileDraining.clear();
     }
 
-    private static List<NameInNetwork> servicesOf(Claim claim) {
+    static List<NameInNetwork> servicesOf(Claim claim) {
         EndpointRecord endpoint = claim.endpoint();
         return endpoint.services().stream()
                 .map(service -> NameInNetwork.of(endpoint.vni(), service))
@@ -233,13 +238,13 @@ final class EndpointClaims {
 
     /**
      * Returns at most one IPv4 and one IPv6 address of the endpoint. For each IP version, this is the first address
-     * that is assignable in the network.
+     * that is assignable in the network, and that no other endpoint or service holds.
      */
-    private static List<IpAddress> reachable(Claim claim, GossipedPeers.Addresses network) {
+    private List<IpAddress> reachable(Claim claim, GossipedPeers.Addresses network) {
         var addresses = new ArrayList<IpAddress>();
         for (IpAddress address : claim.endpoint().addresses()) {
             boolean isFirst = addresses.stream().noneMatch(other -> other.isIpv4() == address.isIpv4());
-            if (isFirst && network.admits(address)) {
+            if (isFirst && network.admits(address) && holders.isHeldBy(claim, address)) {
                 addresses.add(address);
             }
         }

@@ -1,5 +1,8 @@
 package io.dunlin.node.state.services;
 
+import java.util.function.BiConsumer;
+import java.util.HashSet;
+import io.dunlin.node.state.peers.NetworkAddress;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
@@ -72,14 +75,16 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final RejectionLog refusals;
     private final PeerNames peerNames;
 
-    private final ServiceDefinitions definitions = new ServiceDefinitions();
+    private final ServiceDefinitions definitions = new ServiceDefinitions(this::hasAssignableVips);
+    private final AddressHolders holders = new AddressHolders(definitions);
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
-    private final EndpointClaims endpoints = new EndpointClaims();
+    private final EndpointClaims endpoints = new EndpointClaims(holders);
     private final EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
+    private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
 
     /**
      * Creates an empty service registry.
@@ -138,6 +143,20 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         return definitions;
     }
 
+    public AddressHolders holders() {
+        return holders;
+    }
+
+    /** Sets the action for addresses that pass to another holder. It runs before any name leads to the new one. */
+    public void onHandover(BiConsumer<Vni, Set<IpAddress>> action) {
+        onHandover = action;
+    }
+
+    private boolean hasAssignableVips(ServiceRecord record) {
+        GossipedPeers.Addresses network = networks.get(record.vni());
+        return network == null || record.vips().stream().allMatch(network::admits);
+    }
+
     // Networks.
 
     /**
@@ -147,7 +166,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
         networks.put(vni, addresses);
         publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
-        changedServices.addAll(definitions.namesIn(vni));
+        definitions.review(vni, changedServices);
         changedEndpoints.addAll(endpoints.namesIn(vni));
         definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
     }
@@ -318,6 +337,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     @Override
     public void entered(Claim claim) {
         countIngress(claim, 1);
+        holders.update(claim, true);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
@@ -325,6 +345,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     @Override
     public void left(Claim claim) {
         countIngress(claim, -1);
+        holders.update(claim, false);
         endpoints.leave(claim, changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
@@ -350,12 +371,29 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void publishPending() {
         boolean isTouched = true;
         while (isTouched) {
+            settleHolders();
             isTouched = !changedServices.isEmpty();
             publishChanges();
             if (isTouched) {
                 onChanged.run();
             }
         }
+    }
+
+    /** Reports the addresses that the pending changes give to another holder, and marks the names that this affects. */
+    public void settleHolders() {
+        changedServices.forEach(holders::update);
+        var handedOver = new HashMap<Vni, Set<IpAddress>>();
+        for (NetworkAddress each : holders.settle()) {
+            for (Claim claim : holders.claims(each.vni(), each.address())) {
+                changedEndpoints.add(EndpointClaims.nameOf(claim));
+                changedServices.addAll(EndpointClaims.servicesOf(claim));
+            }
+            if (networks.containsKey(each.vni())) {
+                handedOver.computeIfAbsent(each.vni(), _ -> new HashSet<>()).add(each.address());
+            }
+        }
+        handedOver.forEach(onHandover);
     }
 
     private void publishChanges() {
@@ -421,7 +459,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private @Nullable Service service(
             NameInNetwork name, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
         ServiceRecord record = definitions.service(name);
-        if (record == null || !record.vips().stream().allMatch(network::admits)) {
+        if (record == null) {
             return null;
         }
         ServiceSpec spec = record.spec();

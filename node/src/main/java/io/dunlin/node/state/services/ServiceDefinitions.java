@@ -1,5 +1,6 @@
 package io.dunlin.node.state.services;
 
+import java.util.function.Predicate;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -44,6 +45,17 @@ public final class ServiceDefinitions {
     private final Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
     private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
     private final Set<NameInNetwork> contested = new HashSet<>();
+    private final Predicate<ServiceRecord> isUsable;
+
+    /** Ignores the definitions that fail the test, such as those from a network with the same VNI but another subnet. */
+    ServiceDefinitions(Predicate<ServiceRecord> isUsable) {
+        this.isUsable = isUsable;
+    }
+
+    /** Tests the definitions of a network again, because this node has attached to it. */
+    void review(Vni vni, Set<NameInNetwork> touched) {
+        allIn(vni).forEach(each -> touched.addAll(put(each.announcer(), each.record().key(), each)));
+    }
 
     /**
      * Adds, replaces or removes the service announcement that a node has made under the given gossip table key.
@@ -60,7 +72,7 @@ public final class ServiceDefinitions {
             remove(byName, before.name(), before);
             vipsOf(before).forEach(vip -> remove(byVip, vip, before));
         }
-        if (announcement != null) {
+        if (announcement != null && isUsable.test(announcement.record())) {
             byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
                     .add(announcement);
             vipsOf(announcement)

@@ -1,0 +1,100 @@
+package io.dunlin.node.network.endpoints;
+
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.ClusterMember;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashSet;
+import io.dunlin.node.state.addresses.HolderNames;
+import java.io.IOException;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.NodeMembership;
+import java.util.Optional;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRecord;
+/** Obtains the addresses of one network from its owner or, if the node may, chooses them itself (docs/adr/0020). Thread-safe. */
+public record SelfAssignment(
+        String node,
+        NodeLock lock,
+        NodeMembership membership,
+        NetworkState network,
+        @GuardedBy("lock") AddressConflicts conflicts) {
+    private static final PrintableLog LOG = PrintableLog.of(SelfAssignment.class);
+
+    /** Returns whether this node may choose addresses, and must then replace those that lose a conflict. */
+    public boolean isEnabled() {
+        return membership.addresses().isSelfAssigning(network.name());
+    }
+
+    /** Like {@link AddressAuthority#attach}. The caller must not hold the node's lock. */
+    public List<IpAddress> allocate(String holder, List<IpAddress> wanted) throws IOException {
+        AddressAuthority authority = membership.addresses();
+        if (!wanted.isEmpty() || !isEnabled()) {
+            return authority.attach(network.name(), holder, wanted);
+        }
+        List<IpAddress> reserved = authority.claims(network.name()).getOrDefault(holder, List.of());
+        if (reserved.isEmpty() && authority.hasLiveOwner(network.name())) {
+            try {
+                return authority.attach(network.name(), holder, wanted);
+            } catch (IOException e) {
+                LOG.debug("node {}: choosing an address without the network's owner", node, e);
+            }
+        }
+        synchronized (lock) {
+            AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
+            List<IpAddress> chosen = !reserved.isEmpty() && reserved.stream().allMatch(known::isFree)
+                    ? reserved
+                    : choose(holder).orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
+            return authority.attach(network.name(), holder, chosen);
+        }
+    }
+
+    /** Claims new addresses for the loser of a conflict, or returns empty if none is free. Does not block. */
+    public Optional<List<IpAddress>> replace(String holder, String loss) {
+        synchronized (lock) {
+            Optional<List<IpAddress>> chosen = choose(holder);
+            if (chosen.isPresent()) {
+                membership.addresses().claimStatic(network.name(), Map.of(holder, chosen.get()));
+                LOG.warn("node {}: {} moves to {}, because {}", node, HolderNames.describe(holder), chosen.get(), loss);
+            }
+            return chosen;
+        }
+    }
+
+    @GuardedBy("lock")
+    private Optional<List<IpAddress>> choose(String holder) {
+        var reserved = new HashSet<IpAddress>();
+        membership.addresses().claims(network.name()).values().forEach(reserved::addAll);
+        return conflicts.choose(node, holder, reserved);
+    }
+
+    /** Describes the remedy for a full network. */
+    public String full() {
+        return "network " + network.name() + " has no free address in " + network.spec().subnets()
+                + ": stop some of its members, or create it again with a larger subnet";
+    }
+
+    /** Returns why an endpoint cannot keep its addresses. In a swarm, the managers' allocations decide instead. */
+    public Optional<String> lossOf(Attachment endpoint) {
+        ClusterMember member = membership.member().orElse(null);
+        if (member == null || membership.managers().isPresent()) {
+            return Optional.empty();
+        }
+        String key = RowKey.of(network.vni(), endpoint.name());
+        synchronized (lock) {
+            return conflicts.lossOf(new Claim(false, member.generation(), node, key, endpoint.record()));
+        }
+    }
+
+    /** Returns why a service cannot keep its virtual IPs. */
+    public Optional<String> lossOf(ServiceRecord service) {
+        synchronized (lock) {
+            return membership.managers().isPresent() ? Optional.empty() : conflicts.lossOf(service);
+        }
+    }
+}
