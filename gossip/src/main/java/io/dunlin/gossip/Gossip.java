@@ -64,7 +64,6 @@ public final class Gossip implements AutoCloseable {
     private final @Nullable Router router;
     private final Protocol protocol;
     private volatile boolean hasCalledSeeds;
-    private volatile List<String> seedErrors = List.of();
 
     /** The result of a join. */
     public record Joined(int answered, List<String> errors) {
@@ -238,7 +237,6 @@ public final class Gossip implements AutoCloseable {
     private void logFailedSeeds(Protocol.JoinResult result) {
         hasCalledSeeds = true;
         if (result.answered() == 0 && !thread.isClosed()) {
-            seedErrors = List.copyOf(result.errors());
             LOG.warn("gossip {}: no seed has responded yet: {}", config.name(), result.errors());
         }
     }
@@ -255,9 +253,13 @@ public final class Gossip implements AutoCloseable {
         return hasCalledSeeds || config.seeds().isEmpty();
     }
 
-    /** Returns why each seed failed in the initial join attempt, if all of them did and no other member is known. */
+    /**
+     * Returns why this member is split from its seeds, or an empty list. That is the case if all seeds failed in the join
+     * and no other member has appeared since. It is also the case if a seed has failed for 15 s without having left, and
+     * either this member is alone, or the address is one of several that a seed's name still has.
+     */
     public List<String> seedErrors() {
-        return members().size() > 1 ? List.of() : seedErrors;
+        return protocol.seedErrors();
     }
 
     /**

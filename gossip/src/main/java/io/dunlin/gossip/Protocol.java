@@ -2,7 +2,6 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message;
@@ -26,7 +25,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +62,7 @@ final class Protocol {
     private final Gossiper gossiper;
     private final PushPuller pushPuller;
     private final BlockedTransportDetector blockedTransports;
+    private final Seeds seeds;
     private final Rejoin rejoin;
     private final LayerMembership membership;
     private final LocalMeta meta;
@@ -142,7 +141,8 @@ final class Protocol {
                 routing);
         this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
-        this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller);
+        this.seeds = new Seeds(this.clock, random, table, transport, pushPuller);
+        this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller, seeds);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
     }
@@ -223,24 +223,12 @@ final class Protocol {
      * that are not live members are retried indefinitely. Host names are resolved by the transport.
      */
     void join(List<InetSocketAddress> seeds, Consumer<JoinResult> done) {
-        rejoin.seeds(seeds);
-        if (seeds.isEmpty()) {
-            done.accept(new JoinResult(0, List.of()));
-            return;
-        }
-        var errors = new ArrayList<String>();
-        var answers = new int[1];
-        for (InetSocketAddress seed : seeds) {
-            pushPuller.join(seed, exchange -> {
-                answers[0]++;
-                if (exchange.error() != null) {
-                    errors.add(HostPort.text(seed) + ": " + exchange.error());
-                }
-                if (answers[0] == seeds.size()) {
-                    done.accept(new JoinResult(seeds.size() - errors.size(), List.copyOf(errors)));
-                }
-            });
-        }
+        this.seeds.join(seeds, done);
+    }
+
+    /** Returns why this member is split from its seeds, or an empty list. Thread-safe. */
+    List<String> seedErrors() {
+        return seeds.errors();
     }
 
     /**

@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Reconnects the cluster after a network partition. Periodically attempts a push/pull exchange with one failed member,
- * and with one seed that is not a live member. Failed members are retried for three days. Seeds are retried
- * indefinitely, so even partitions that have purged each other's members reconnect through a seed.
+ * and with the {@link Seeds} that are not live members. Failed members are retried for three days. Seeds are retried
+ * indefinitely, so even partitions that have purged each other's members reconnect through a seed. If no seed is a live
+ * member, the seeds may all have been replaced, so the members that failed last are contacted too.
  *
  * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
  * a few attempts per interval. If a partition has cut off at least half of the members, every member makes an attempt
@@ -35,31 +36,30 @@ final class Rejoin implements Observer {
     /** The number of reconnection rounds per push/pull interval. */
     private static final int ROUNDS = 3;
 
+    /** How many of the members that failed last are contacted in a round in which no seed is a live member. */
+    private static final int LAST_FAILED = 4;
+
     private final Profile profile;
     private final Clock clock;
     private final RandomGenerator random;
     private final MemberTable table;
     private final PushPuller pushPuller;
     private final Map<String, Failed> failed = new LinkedHashMap<>();
-    private List<InetSocketAddress> seeds = List.of();
+    private final Seeds seeds;
 
-    Rejoin(Profile profile, Clock clock, RandomGenerator random, MemberTable table, PushPuller pushPuller) {
+    Rejoin(Profile profile, Clock clock, RandomGenerator random, MemberTable table, PushPuller pushPuller, Seeds seeds) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
         this.table = table;
         this.pushPuller = pushPuller;
+        this.seeds = seeds;
     }
 
     private record Failed(InetSocketAddress address, long sinceNanos) {}
 
     void start() {
         clock.schedule(random.nextLong(intervalNanos()), this::runRound);
-    }
-
-    /** Replaces the seed addresses used for reconnection attempts. */
-    void seeds(List<InetSocketAddress> addresses) {
-        seeds = addresses.stream().distinct().toList();
     }
 
     int remembered() {
@@ -69,6 +69,7 @@ final class Rejoin implements Observer {
     @Override
     public void joined(Member member) {
         failed.remove(member.name());
+        seeds.joined(member.address());
     }
 
     @Override
@@ -78,6 +79,8 @@ final class Rejoin implements Observer {
             if (failed.size() > MAX_REMEMBERED) {
                 failed.remove(failed.keySet().iterator().next());
             }
+        } else {
+            seeds.left(member.address());
         }
     }
 
@@ -92,27 +95,20 @@ final class Rejoin implements Observer {
             var all = new ArrayList<>(failed.values());
             pushPuller.join(all.get(random.nextInt(all.size())).address(), exchange -> {});
         }
-        if (!seeds.isEmpty() && shouldAttempt(ATTEMPTS)) {
-            List<InetSocketAddress> missing = missingSeeds();
-            if (!missing.isEmpty()) {
-                pushPuller.join(missing.get(random.nextInt(missing.size())), exchange -> {});
-            }
+        boolean isTurn = !seeds.isEmpty() && shouldAttempt(ATTEMPTS);
+        seeds.follow(isTurn ? Seeds.MAX_CONTACTS : 0);
+        if (isTurn && !seeds.hasLiveMember()) {
+            List<InetSocketAddress> last = failed.values().stream()
+                    .skip(Math.max(0, failed.size() - LAST_FAILED))
+                    .map(Failed::address)
+                    .filter(address -> !pushPuller.isAwaitingRoute(address))
+                    .toList();
+            last.forEach(address -> pushPuller.join(address, exchange -> {}));
         }
     }
 
     private boolean shouldAttempt(int attempts) {
         return random.nextInt(Math.max(1, table.live())) < attempts;
-    }
-
-    private List<InetSocketAddress> missingSeeds() {
-        var missing = new ArrayList<>(seeds);
-        missing.removeIf(pushPuller::isAwaitingRoute); // A second join would open a second link.
-        table.states().forEach(state -> {
-            if (MemberTable.isLive(state)) {
-                missing.remove(state.address());
-            }
-        });
-        return missing;
     }
 
     private void evictExpired() {

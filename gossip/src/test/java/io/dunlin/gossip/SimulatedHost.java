@@ -265,6 +265,11 @@ final class SimulatedHost implements Clock, Transport {
     }
 
     @Override
+    public void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
+        execute(() -> done.accept(network.published()));
+    }
+
+    @Override
     public void close() {
         receiver = null;
         network.detach(this);

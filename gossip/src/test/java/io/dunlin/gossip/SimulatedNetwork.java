@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -33,6 +34,8 @@ final class SimulatedNetwork {
     private Loss packetLoss = (from, to) -> 0;
     private Tap tap = (from, to, bytes) -> {};
     private long trace;
+
+    private List<InetSocketAddress> published = List.of();
 
     SimulatedNetwork(VirtualTime time, long seed) {
         this.time = time;
@@ -68,6 +71,15 @@ final class SimulatedNetwork {
 
     void setFaults(Faults faults) {
         this.faults = faults;
+    }
+
+    /** Sets the addresses that every host name resolves to. */
+    void publish(List<InetSocketAddress> addresses) {
+        published = addresses;
+    }
+
+    List<InetSocketAddress> published() {
+        return published;
     }
 
     void setTap(Tap tap) {

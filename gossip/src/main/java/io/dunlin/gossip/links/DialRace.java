@@ -17,7 +17,6 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -193,14 +192,16 @@ final class DialRace {
 
         /** Runs on the attempt's thread. */
         private InetAddress resolve(String host) throws UnknownHostException {
-            InetAddress[] all = InetAddress.getAllByName(host);
+            List<InetAddress> all = HostLookup.addresses(host, dialer.nanoTime());
+            InetAddress first = all.getFirst();
             // Addresses of the other IP version come next, because the host may have no route for the first one's.
-            List<InetAddress> others = Arrays.stream(all, 1, all.length)
-                    .sorted(Comparator.comparing(other -> other.getAddress().length == all[0].getAddress().length))
+            List<InetAddress> others = all.stream()
+                    .skip(1)
+                    .sorted(Comparator.comparing(other -> other.getAddress().length == first.getAddress().length))
                     .limit(MAX_ADDRESSES_PER_NAME - 1)
                     .toList();
             reports.add(() -> others.reversed().forEach(other -> waiting.addFirst(new Attempt(route, other, true))));
-            return all[0];
+            return first;
         }
 
         private void connected(InetAddress resolved) {

@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +102,26 @@ final class Admission {
         this.checks = checks;
         this.homes = homes;
         this.isDecided = options.pinned() || !context.hasKey();
+    }
+
+    /**
+     * Finds the addresses to join for a seed's name. A join that dials a link also needs the name itself, because a proxy
+     * or a TLS gateway may accept nothing else.
+     */
+    void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
+        if (directory.isOutboundOnly()) {
+            done.accept(List.of(name)); // It needs only one link, and the dial tries several addresses.
+            return;
+        }
+        context.sockets().resolve(name, found -> {
+            if (isDecided) {
+                done.accept(found);
+            } else if (found.size() <= 1) {
+                done.accept(List.of(name));
+            } else {
+                done.accept(Stream.concat(found.stream(), Stream.of(name)).toList());
+            }
+        });
     }
 
     /** Implements {@link ProtocolHooks#beforeJoin}. */

@@ -119,6 +119,11 @@ public final class Router implements Routing, Transport, ProtocolHooks {
     }
 
     @Override
+    public void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
+        running().admission().resolve(name, done);
+    }
+
+    @Override
     public void close() {
         isClosed = true;
         transport.close();

@@ -1,16 +1,17 @@
 package io.dunlin.gossip.sockets;
 
+import io.dunlin.gossip.links.HostLookup;
+import io.dunlin.gossip.loop.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
-import java.util.concurrent.Executor;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
  * Resolves host names asynchronously. The JDK's resolver blocks in native code until the DNS servers respond, so each
- * lookup runs on its own platform thread. At most one thread is started per outbound connection.
+ * lookup runs on its own platform thread. At most one runs per seed and per outbound connection.
  */
 final class NameLookup {
     private final Class<? extends InetAddress> preferred;
@@ -26,31 +27,31 @@ final class NameLookup {
     }
 
     /**
-     * Resolves {@code name}, and then runs either {@code found} or {@code failed} on {@code executor}. The callback may
-     * run long after the caller has timed out.
+     * Resolves {@code name}, and then passes its addresses to {@code done} on the loop, or none if the host is unknown.
+     * The callback may run long after the caller has timed out.
      */
-    void find(
-            InetSocketAddress name,
-            Executor executor,
-            Consumer<InetSocketAddress> found,
-            Consumer<UnknownHostException> failed) {
+    void find(InetSocketAddress name, EventLoop loop, Consumer<List<InetSocketAddress>> done) {
+        long now = loop.nanoTime();
         Thread.ofPlatform().daemon().name("dunlin-gossip-lookup").start(() -> {
-            Runnable callback;
+            List<InetSocketAddress> found = lookUp(name, now);
             try {
-                InetAddress[] all = InetAddress.getAllByName(name.getHostString());
-                InetAddress best = Arrays.stream(all)
-                        .filter(preferred::isInstance)
-                        .findFirst()
-                        .orElse(all[0]);
-                callback = () -> found.accept(new InetSocketAddress(best, name.getPort()));
-            } catch (UnknownHostException e) {
-                callback = () -> failed.accept(e);
-            }
-            try {
-                executor.execute(callback);
+                loop.execute(() -> done.accept(found));
             } catch (RejectedExecutionException e) {
                 // the event loop has shut down, so the result is not needed
             }
         });
+    }
+
+    private List<InetSocketAddress> lookUp(InetSocketAddress name, long nowNanos) {
+        try {
+            List<InetAddress> all = HostLookup.addresses(name.getHostString(), nowNanos);
+            boolean hasPreferred = all.stream().anyMatch(preferred::isInstance);
+            return all.stream()
+                    .filter(address -> !hasPreferred || preferred.isInstance(address))
+                    .map(address -> new InetSocketAddress(address, name.getPort()))
+                    .toList();
+        } catch (UnknownHostException _) {
+            return List.of();
+        }
     }
 }

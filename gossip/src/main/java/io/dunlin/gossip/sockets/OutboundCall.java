@@ -62,7 +62,13 @@ final class OutboundCall {
         }
         deadline = loop.schedule(timeoutNanos, () -> fail("timed out waiting for a response"));
         if (to.isUnresolved()) {
-            names.find(to, loop, this::connect, failure -> fail("unknown host"));
+            names.find(to, loop, found -> {
+                if (found.isEmpty()) {
+                    fail("unknown host");
+                } else {
+                    connect(found.getFirst());
+                }
+            });
         } else {
             connect(to);
         }

@@ -11,6 +11,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,15 @@ public final class SocketTransport implements Transport {
                         ? () -> call.fail(
                                 "too many concurrent calls: " + MAX_OUTBOUND_CALLS + " are already in progress")
                         : () -> call.start(to, names, timeoutNanos));
+    }
+
+    @Override
+    public void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
+        names.find(name, loop, found -> {
+            if (!isClosed) {
+                done.accept(found);
+            }
+        });
     }
 
     /** Closes the sockets and fails all pending calls. Must be called on the event loop. */

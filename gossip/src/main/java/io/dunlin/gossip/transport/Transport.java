@@ -3,6 +3,7 @@ package io.dunlin.gossip.transport;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,15 @@ public interface Transport extends AutoCloseable {
      * the meantime.
      */
     void call(InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done);
+
+    /**
+     * Finds the addresses to {@linkplain #call call} for an unresolved host name. {@code done} is called once, possibly
+     * before this method returns, unless the transport is closed first. If it receives no address, as it does by
+     * default, the name itself is called.
+     */
+    default void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
+        done.accept(List.of());
+    }
 
     /** Stops listening and fails all pending calls. Never throws. */
     @Override
