@@ -90,7 +90,7 @@ public final class OverlayNode implements AutoCloseable {
         return new OverlayNode(config, NodeOptions.DEFAULT, null, platform, nanoClock);
     }
 
-    private OverlayNode(
+    OverlayNode(
             NodeConfig config,
             NodeOptions options,
             @Nullable Managers managers,
@@ -99,7 +99,7 @@ public final class OverlayNode implements AutoCloseable {
             throws IOException {
         this.options = options;
         this.node = new NodeAssembly(
-                config, options, managers, platform, nanoClock, options.newBufferBudget(), Caller::new);
+                config, options, managers, platform, nanoClock, options.newBufferBudget(), Caller::new, report::problems);
         this.flows = new NodeFlows(node.flows, node.dataPaths);
         node.problemSources.forEach(report::include);
     }

@@ -78,10 +78,12 @@ public final class Overlay implements Closeable {
     private final Member member;
     private final Member.Attached attached;
     private final SelectorProvider channels;
+    private final HealthMonitor health;
 
-    private Overlay(Member member, Member.Attached attached) {
+    private Overlay(Member member, Member.Attached attached, Optional<String> service) {
         this.member = member;
         this.attached = attached;
+        this.health = new HealthMonitor(attached, service);
         // A plain assignment would make the verifier load the subclass, before named() can report an old JVM.
         this.channels = SelectorProvider.class.cast(
                 OverlaySelectorProvider.of(attached.endpoint().socketHost()));
@@ -163,7 +165,23 @@ public final class Overlay implements Closeable {
         return endpoint().explain(target);
     }
 
-    /** Returns the program's address on the overlay. {@link #endpoint} lists both addresses of a dual-stack network. */
+    /** Returns the answers for a liveness and a readiness probe. */
+    public OverlayHealth health() {
+        return health.current();
+    }
+
+    /**
+     * Calls a listener with the current health, and within a second of each change, until the result or this overlay is
+     * closed. Each listener has a thread of its own.
+     */
+    public Closeable watchHealth(Consumer<OverlayHealth> listener) {
+        return health.watch(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Returns the program's address on the overlay. It changes if another member turns out to have it; listeners then
+     * follow, and connections are reset. {@link #endpoint} lists both addresses of a dual-stack network.
+     */
     public InetAddress address() {
         return endpoint().spec().addresses().get(0).toInetAddress();
     }
@@ -434,7 +452,7 @@ public final class Overlay implements Closeable {
             var progress = new Progress(Optional.of(timeout), wording, System::nanoTime, line -> LOG.info(log, line));
             var member = new Member(settings, endpoint, progress);
             try {
-                return new Overlay(member, member.start());
+                return new Overlay(member, member.start(), service);
             } catch (BadInput e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             } catch (InterruptedException _) {

@@ -1,5 +1,8 @@
 package io.dunlin.overlay;
 
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.List;
+import io.dunlin.node.Problem;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -115,14 +118,31 @@ class OverlayTest {
     @Test
     void aSocketOfAnotherOverlayWithTheSameAddressesHasNoCaller() throws IOException {
         try (Overlay web = program("web", 1).subnet("10.231.0.0/24").start();
-                Overlay other = program("other", 2).subnet("10.231.0.0/24").start();
+                Overlay other = program("web", 2).subnet("10.231.0.0/24").start();
                 ServerSocket listener = other.serverSocketFactory().createServerSocket(80);
-                Socket _ = other.socketFactory().createSocket("other", 80);
+                Socket _ = other.socketFactory().createSocket("web", 80);
                 Socket accepted = listener.accept()) {
             assertThat(other.address()).isEqualTo(web.address());
-            assertThat(other.caller(accepted).orElseThrow().endpoint()).isEqualTo("other");
+            assertThat(other.caller(accepted).orElseThrow().endpoint()).isEqualTo("web");
             assertThat(web.caller(accepted)).isEmpty();
         }
+    }
+
+    @Test
+    void aListenerSeesReadinessAndLivenessChange() throws IOException, InterruptedException {
+        var changes = new LinkedBlockingQueue<OverlayHealth>();
+        try (Overlay web = program("web1", 1).service("web").start()) {
+            web.watchHealth(changes::add);
+            assertThat(changes.take()).matches(OverlayHealth::isReady).returns(web.address(), OverlayHealth::address);
+
+            web.network().services().drain("web1", FOREVER);
+            assertThat(changes.take()).matches(health -> health.isLive() && !health.isReady());
+
+            web.node().health().include(() -> List.of(new Problem(Problem.FATAL, "this node", "it was removed")));
+            assertThat(web.health().isLive()).isFalse();
+            assertThat(web.explain("db:80").cause()).contains("this node: it was removed");
+        }
+        await(() -> changes.stream().anyMatch(health -> health.toString().matches("not live .* it is closed")));
     }
 
     @Test

@@ -26,7 +26,6 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final SocketHost sockets;
     private final EndpointFirewall firewall;
     private final Cidr[] subnets;
-    private final List<Address> addresses;
     private final OverlayNames names;
     private final Thread watcher;
 
@@ -37,11 +36,6 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         this.sockets = endpoint.socketHost();
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
-        this.addresses = endpoint.spec().addresses().stream()
-                .map(each -> new Address(
-                        each.toInetAddress(),
-                        network.spec().subnetOf(each).orElseThrow().prefix()))
-                .toList();
         this.names = new OverlayNames(network.spec().name(), network.services()::zone);
         this.watcher =
                 Thread.ofPlatform().daemon().name("dunlin-endpoint-monitor").start(RestartingLoop.of(this::watch));
@@ -68,7 +62,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                 endpoint.refusal()
                         .ifPresent(reason -> Console.log(
                                 Console.Level.ERROR,
-                                "peers may not reach this JVM until it is restarted, because " + reason,
+                                "peers cannot reach this JVM, which has lost its address and has no other: " + reason,
                                 null));
                 Thread.sleep(WATCH_INTERVAL);
             }
@@ -89,7 +83,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
 
     @Override
     public List<Address> addresses() {
-        return addresses;
+        return endpoint.spec().addresses().stream().map(each -> new Address(each.toInetAddress(), network.spec().subnetOf(each).orElseThrow().prefix())).toList();
     }
 
     @Override

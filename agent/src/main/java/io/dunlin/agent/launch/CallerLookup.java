@@ -14,14 +14,14 @@ import java.util.function.BiFunction;
  * Answers the application's calls of {@code AgentCaller.of}, in JDK types, which are the only ones that both class
  * loaders see. Thread-safe.
  *
- * @param ownAddresses the addresses of the JVM's endpoint
+ * @param overlay the JVM's endpoint
  */
-record CallerLookup(OverlayNetwork network, List<Overlay.Address> ownAddresses)
+record CallerLookup(OverlayNetwork network, Overlay overlay)
         implements BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>> {
     @Override
     public Optional<Map<String, Object>> apply(InetAddress local, InetAddress remote) {
         boolean isOnOverlay =
-                ownAddresses.stream().anyMatch(own -> own.address().equals(local));
+                overlay.addresses().stream().anyMatch(own -> own.address().equals(local));
         return isOnOverlay ? network.caller(remote).map(CallerLookup::properties) : Optional.empty();
     }
 

@@ -130,7 +130,7 @@ public final class Launcher {
         System.gc();
         heap.get().ifPresent(this::trimAfterStart);
         Console.notice(node.summary());
-        return new CallerLookup(node.network(), overlay.addresses());
+        return new CallerLookup(node.network(), overlay);
     }
 
     /** Links the native functions that the node will need, which takes long enough to deserve another processor. */

@@ -1,5 +1,6 @@
 package io.dunlin.agent.node;
 
+import java.util.function.Supplier;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.ControlSocket;
@@ -41,7 +42,7 @@ import java.util.function.Predicate;
  *
  * @param reload the node's desired state
  * @param network the name of the JVM's network
- * @param endpoint the JVM's endpoint, with its addresses
+ * @param endpoint the JVM's endpoint, with its current addresses
  * @param labels the labels of that endpoint
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
@@ -51,7 +52,7 @@ record AgentControl(
         Optional<SwarmMembership> membership,
         Optional<SwarmControl> swarm,
         String network,
-        EndpointSpec endpoint,
+        Supplier<EndpointSpec> endpoint,
         Map<String, String> labels,
         Predicate<String> modules)
         implements SwarmHost.Node {
@@ -119,7 +120,7 @@ record AgentControl(
 
     /** The client is the application, unless the request names another. */
     private ExplainReply explain(Explain request) throws IOException, InterruptedException {
-        String from = Objects.requireNonNullElse(request.from(), endpoint.name());
+        String from = Objects.requireNonNullElse(request.from(), endpoint.get().name());
         return new ExplainHandler(node, new LocalNetworks(reload.networks(), JoinPolicy.STATIC))
                 .explain(new Explain(request.target(), from, request.network()));
     }
@@ -129,7 +130,7 @@ record AgentControl(
                 .describeEndpoints(request.network(), null)
                 .endpoints());
         if (request.network() == null || network.equals(request.network())) {
-            all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint, labels));
+            all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint.get(), labels));
         }
         return new EndpointsReply(all);
     }

@@ -1,5 +1,7 @@
 package io.dunlin.agent.node;
 
+import io.dunlin.overlay.join.DefaultPools;
+import io.dunlin.node.Problem;
 import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.endpoint.EndpointOverlay;
 import io.dunlin.agent.firewall.EndpointFirewall;
@@ -108,6 +110,7 @@ public final class AgentNode {
         });
         attached = parts;
         warnOfHiddenRoutes(parts.network().spec());
+        reportHiddenNameServers(parts.node(), parts.network().spec());
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
@@ -224,19 +227,28 @@ public final class AgentNode {
         }
     }
 
+    private static void reportHiddenNameServers(OverlayNode node, NetworkSpec network) throws IOException {
+        for (IpAddress server : DefaultPools.nameServers()) {
+            // The first address is the network's own name server, which the host uses if it is a workload itself.
+            network.subnetOf(server).filter(subnet -> !subnet.address(1).equals(server)).ifPresent(subnet -> {
+                String detail = "subnet " + subnet + " overlaps the host's name server " + server
+                        + ", so DNS clients that are written in Java cannot reach it: create the network with another subnet";
+                Console.warn(detail);
+                node.health().include(() -> List.of(new Problem(Problem.ERROR, "name server " + server, detail)));
+            });
+        }
+    }
+
     private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted) throws IOException {
         FileReload reload = Objects.requireNonNull(networks);
         NodePlan plan = reload.rules().plan();
-        EndpointSpec endpoint = parts.endpoint().spec();
         Optional<ControlSocket> control = new AgentControl(
                         parts.node(),
                         reload,
                         parts.membership(),
                         parts.swarm().map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
                         parts.network().spec().name(),
-                        Optional.ofNullable(wanted.spec().service())
-                                .map(endpoint::service)
-                                .orElse(endpoint),
+                        () -> Optional.ofNullable(wanted.spec().service()).map(parts.endpoint().spec()::service).orElse(parts.endpoint().spec()),
                         wanted.labels(),
                         modules)
                 .open(plan);

@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch;
 
+import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.agent.patch.bytecode.Hook;
@@ -73,39 +74,42 @@ final class InterfacePatches implements PatchGroup {
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
-        List<Overlay.Address> addresses = new ArrayList<>(overlay.addresses());
-        if (OverlayNames.isIpv4Only()) {
-            addresses.removeIf(own -> own.address().getAddress().length != Integer.BYTES);
-        }
         boolean hasMulticast = overlay.sockets().udpSockets().hasMulticast();
         boolean hidesHost = hasMulticast || overlay.hostPolicy().isPrivate();
-        NetworkInterface added = requireNonNull(factory).create(NAME, INDEX, addresses, hasMulticast);
-        List<InetAddress> own = Collections.list(added.getInetAddresses());
-        InetAddress first = overlay.addresses().getFirst().address();
+        // Like the JDK's interfaces, each instance is a snapshot, because the endpoint's addresses can change.
+        Supplier<NetworkInterface> added = () -> requireNonNull(factory).create(NAME, INDEX, visibleAddresses(overlay), hasMulticast);
         return Map.ofEntries(
                 Map.entry(
                         ENUMERATION,
                         values -> Caller.isAgent()
                                 ? null
                                 : Collections.enumeration(
-                                        listing(added, Collections.list((Enumeration<?>) values[0]).stream(), hidesHost)
+                                        listing(added.get(), Collections.list((Enumeration<?>) values[0]).stream(), hidesHost)
                                                 .toList())),
-                Map.entry(STREAM, values -> Caller.isAgent() ? null : listing(added, (Stream<?>) values[0], hidesHost)),
+                Map.entry(STREAM, values -> Caller.isAgent() ? null : listing(added.get(), (Stream<?>) values[0], hidesHost)),
                 Map.entry(BY_NAME, finding(added, List.of(NAME))),
                 Map.entry(BY_INDEX, finding(added, List.of(INDEX))),
                 // MulticastSocket.setInterface needs this in the agent's own sockets, and no underlay has these
                 // addresses.
-                Map.entry(BY_ADDRESS, values -> values[0] != null && own.contains(values[0]) ? added : null),
+                Map.entry(BY_ADDRESS, values -> visibleAddresses(overlay).stream().anyMatch(own -> own.address().equals(values[0])) ? added.get() : null),
                 Map.entry(UP, answering(true)),
                 Map.entry(LOOPBACK, answering(false)),
                 Map.entry(POINT_TO_POINT, answering(false)),
                 Map.entry(MULTICAST, answering(hasMulticast)),
                 Map.entry(MTU, answering(overlay.mtu())),
-                Map.entry(HARDWARE_ADDRESS, values -> isOverlay((NetworkInterface) values[0]) ? macOf(first) : null));
+                Map.entry(HARDWARE_ADDRESS, values -> isOverlay((NetworkInterface) values[0]) ? macOf(overlay.addresses().getFirst().address()) : null));
     }
 
-    private static Hook finding(NetworkInterface added, List<?> keys) {
-        return values -> values[0] != null && keys.contains(values[0]) && !Caller.isAgent() ? added : null;
+    private static List<Overlay.Address> visibleAddresses(Overlay overlay) {
+        List<Overlay.Address> addresses = new ArrayList<>(overlay.addresses());
+        if (OverlayNames.isIpv4Only()) {
+            addresses.removeIf(own -> own.address().getAddress().length != Integer.BYTES);
+        }
+        return addresses;
+    }
+
+    private static Hook finding(Supplier<NetworkInterface> added, List<?> keys) {
+        return values -> values[0] != null && keys.contains(values[0]) && !Caller.isAgent() ? added.get() : null;
     }
 
     private static Hook answering(Object answer) {

@@ -164,7 +164,7 @@ public final class NodeAssembly {
             Platform platform,
             LongSupplier nanoClock,
             BufferBudget bufferBudget,
-            CallerFactory callers)
+            CallerFactory callers, Supplier<List<Problem>> healthReport)
             throws IOException {
         String name = config.name();
         this.env = environment(config, options, platform, nanoClock);
@@ -264,8 +264,7 @@ public final class NodeAssembly {
                     peerStatuses,
                     pathStatuses,
                     queries,
-                    dataPaths,
-                    encryption);
+                    dataPaths, encryption, healthReport);
             queries.handle(PeerQueries.Topic.EXPLAIN, explainer.responder());
             var problems = new NodeProblems(
                     env, membership, networks, peerStatuses, pathStatuses, encryption, bufferBudget, dataPaths.port());

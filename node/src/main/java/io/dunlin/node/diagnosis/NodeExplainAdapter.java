@@ -72,7 +72,7 @@ public record NodeExplainAdapter(
         PathStatuses paths,
         PeerQueries queries,
         DataPaths dataPaths,
-        NodeEncryption encryption)
+        NodeEncryption encryption, Supplier<List<Problem>> health)
         implements NodeView {
     private static final List<DropReason> KEY_DROPS = List.of(
             DropReason.NO_SECURITY_ASSOCIATION,
@@ -96,6 +96,25 @@ public record NodeExplainAdapter(
             throw new IllegalStateException("endpoint \"" + from.name() + "\" is closed");
         }
         return new Explainer(this).explain(snapshot(network, from), target);
+    }
+
+    @Override
+    public Optional<Problem> fatalProblem() {
+        return health.get().stream().filter(problem -> problem.kind().equals(Problem.FATAL)).findFirst();
+    }
+
+    @Override
+    public Optional<String> addressLoss(int vni, String name) {
+        return attached.find(vni).flatMap(network -> {
+            NetworkState state = network.state();
+            return network.reservations().assignment().lossOfService(name)
+                    .map(loss -> "service " + name + " has lost its virtual IP: " + loss)
+                    .or(() -> state.peerEndpoints(name::equalsIgnoreCase).stream()
+                            .filter(peer -> !peer.isHeld() && !state.isRoutedTo(peer))
+                            .findFirst()
+                            .map(peer -> "endpoint " + name + (state.spec().subnetOf(peer.addresses().getFirst()).isPresent()
+                                    ? " has lost its address to another workload: " : " is in another subnet: ") + peer.addresses()));
+        });
     }
 
     private LocalEndpoint snapshot(AttachedNetwork network, Attachment endpoint) {

@@ -29,35 +29,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Attaches the JVM's endpoint to its network, and defines its service if nobody has.
- *
- * <p>Addresses come from the network's owner, which is the node that created it. That is often a program too, and may
- * be gone for good. While the owner is absent, the JVM therefore picks a {@link SpareAddress}, announces it, and listens
- * for a conflict before it uses it (as in RFC 5227). The owner records the address if it returns.
- *
- * <p>The JVM also picks a spare address in a network that is only seconds old. The owner of such a network may have
- * restarted without its state, and would then allocate the addresses of peers that have not found it yet.
- */
+/** Attaches the JVM's endpoint to its network, and defines its service if nobody has. The node chooses their addresses. */
 final class Attachment implements Closeable {
-    private static final PrintableLog LOG = PrintableLog.of(Attachment.class);
-
-    /** How long to listen for a conflict: five rounds of gossip in the LAN profile. */
-    private static final Duration CONFLICT_WAIT = Duration.ofSeconds(1);
-
-    /** How long a restarted owner may be unaware of its peers. They usually find it within six seconds. */
-    private static final Duration REDISCOVERY_TIME = Duration.ofSeconds(15);
-
-    private final OverlayNode node;
     private final OverlayNetwork network;
     private final EndpointOptions options;
     private final boolean hasManagers;
     private final boolean keepsAddress;
     private final boolean isGuest;
     private final Progress progress;
-
-    /** The number of addresses that turned out to be in use. It varies the next spare address. */
-    private int conflicts;
 
     private volatile @Nullable Endpoint endpoint;
     private volatile @Nullable ServiceBackend backend;
@@ -70,14 +49,12 @@ final class Attachment implements Closeable {
      * @param isGuest whether to fail if the network refuses the endpoint, instead of waiting for a remedy
      */
     Attachment(
-            OverlayNode node,
             OverlayNetwork network,
             EndpointOptions options,
             boolean hasManagers,
             boolean keepsAddress,
             boolean isGuest,
             Progress progress) {
-        this.node = node;
         this.network = network;
         this.options = options;
         this.hasManagers = hasManagers;
@@ -91,8 +68,7 @@ final class Attachment implements Closeable {
         progress.blockedBy(
                 hasManagers
                         ? "no manager of the swarm has allocated an address"
-                        : "node " + owner() + ", which allocates the addresses of network "
-                                + network.spec().name() + ", does not respond");
+                        : "network " + network.spec().name() + " has not allocated an address");
         String service = wanted.service();
         if (service != null) {
             // The service's rules guard the JVM from now on, and servers recognize it, although it gets no flows yet.
@@ -131,7 +107,7 @@ final class Attachment implements Closeable {
         return attached;
     }
 
-    private Endpoint tryAttach(EndpointSpec wanted) throws IOException, InterruptedException {
+    private Endpoint tryAttach(EndpointSpec wanted) throws IOException {
         Optional<PeerEndpoint> namesake = livePeers()
                 .filter(peer -> peer.name().equalsIgnoreCase(wanted.name()))
                 .findAny();
@@ -148,46 +124,11 @@ final class Attachment implements Closeable {
                         null,
                         wanted.weight())
                 .sockets();
-        if (!wanted.addresses().isEmpty()) {
-            Optional<PeerEndpoint> holder = holderOf(wanted.addresses());
-            if (holder.isPresent()) {
-                throw new IOException("address " + wanted.addresses() + " is in use by "
-                        + holder.get().name() + " on node " + holder.get().node());
-            }
-            return network.attach(spec, options);
+        Optional<PeerEndpoint> holder = holderOf(wanted.addresses());
+        if (holder.isPresent()) {
+            throw new IOException("address " + wanted.addresses() + " is in use by " + holder.get().name() + " on node " + holder.get().node());
         }
-        // A guest prefers the owner's allocation, because that is quarantined when the guest has left.
-        boolean prefersSpare = !isGuest && !owner().equals(node.name()) && isNetworkNew();
-        List<IpAddress> spare = spareAddresses(wanted.name() + "/" + node.name() + "/" + conflicts, prefersSpare);
-        for (IpAddress address : spare) {
-            spec = spec.address(address.toString());
-        }
-        Endpoint attached = network.attach(spec, options);
-        if (!spare.isEmpty()) {
-            LOG.debug("claiming {} without waiting for node {}, which allocates the addresses", spare, owner());
-            node.peers().synchronize();
-            if (!isOwnerPresent()) { // Otherwise, simultaneous claims have met at the owner.
-                Thread.sleep(CONFLICT_WAIT);
-            }
-        }
-        Optional<String> conflict = conflictOf(attached);
-        if (conflict.isPresent()) {
-            conflicts++;
-            attached.close();
-            throw new IOException(conflict.get());
-        }
-        return attached;
-    }
-
-    /** Describes why the endpoint cannot use its addresses, if this node knows a reason. */
-    Optional<String> conflictOf(Endpoint attached) {
-        if (hasManagers) {
-            return Optional.empty(); // The managers' allocation takes precedence over any announcement.
-        }
-        List<IpAddress> addresses = attached.spec().addresses();
-        return holderOf(addresses)
-                .map(holder -> "address " + addresses + " is in use by " + holder.name() + " on node " + holder.node())
-                .or(attached::refusal);
+        return network.attach(spec, options);
     }
 
     /** Backends of one service may share a name, which happens if their nodes have copies of one configuration file. */
@@ -203,7 +144,6 @@ final class Attachment implements Closeable {
      * that a swarm or a configuration file defines differently is left to its creator.
      */
     private void define(String name) throws IOException {
-        ServiceSpec spec = ServiceSpec.named(name);
         Optional<ServiceStatus> existing = network.services().status(name);
         if (existing.isPresent()
                 && (hasManagers
@@ -211,12 +151,7 @@ final class Attachment implements Closeable {
                         || !isPlain(existing.get().spec()))) {
             return;
         }
-        if (existing.isEmpty()) {
-            for (IpAddress address : spareAddresses(name, isNetworkNew())) {
-                spec = spec.vip(address.toString());
-            }
-        }
-        var _ = network.service(spec);
+        var _ = network.service(ServiceSpec.named(name));
     }
 
     private static boolean isPlain(ServiceSpec existing) {
@@ -227,26 +162,6 @@ final class Attachment implements Closeable {
         return plain.equals(existing);
     }
 
-    private String owner() {
-        return node.pools().networks().stream()
-                .filter(each -> each.name().equals(network.spec().name()))
-                .map(each -> each.owner())
-                .findAny()
-                .orElse(node.name());
-    }
-
-    private boolean isOwnerPresent() {
-        if (hasManagers) {
-            return true;
-        }
-        String owner = owner();
-        return owner.equals(node.name())
-                || node.peers()
-                        .find(owner)
-                        .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
-                        .isPresent();
-    }
-
     private Stream<PeerEndpoint> livePeers() {
         return network.peers().all().stream().filter(peer -> !peer.isHeld());
     }
@@ -255,43 +170,6 @@ final class Attachment implements Closeable {
         return livePeers()
                 .filter(peer -> peer.addresses().stream().anyMatch(addresses::contains))
                 .findAny();
-    }
-
-    /** Returns whether the network has only just been created. A wrong clock affects only the choice of address. */
-    private boolean isNetworkNew() {
-        return network.createdAt()
-                .map(created -> Duration.between(created, Instant.now()).abs())
-                .filter(age -> age.compareTo(REDISCOVERY_TIME) < 0)
-                .isPresent();
-    }
-
-    /**
-     * Returns a spare address in each subnet, or an empty list if the allocation is left to the owner.
-     *
-     * @param isPreferred whether to use spare addresses even if the owner is present
-     */
-    private List<IpAddress> spareAddresses(String seed, boolean isPreferred) {
-        boolean isOwnerPresent = isOwnerPresent();
-        if (isOwnerPresent && !isPreferred) {
-            return List.of();
-        }
-        Set<IpAddress> taken = new HashSet<>();
-        network.peers().all().forEach(peer -> taken.addAll(peer.addresses()));
-        network.endpoints().forEach(local -> taken.addAll(local.spec().addresses()));
-        network.remotes().forEach(remote -> taken.addAll(remote.spec().addresses()));
-        network.services().all().forEach(service -> taken.addAll(service.spec().vips()));
-        var spare = new ArrayList<IpAddress>();
-        for (Cidr subnet : network.spec().subnets()) {
-            Optional<IpAddress> address = SpareAddress.choose(subnet, seed, taken);
-            if (address.isEmpty() && isOwnerPresent) {
-                return List.of();
-            }
-            spare.add(address.orElseThrow(() -> new IllegalStateException("node " + owner()
-                    + ", which allocates the addresses of network "
-                    + network.spec().name()
-                    + ", is absent, and the upper half of " + subnet + " is full: start that node")));
-        }
-        return spare;
     }
 
     /** Stops new connections to the endpoint's service from reaching it. */

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.attach;
 
+import io.dunlin.node.Problem;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
@@ -69,7 +70,8 @@ import org.jspecify.annotations.Nullable;
  *       starts its parts in any order. A {@linkplain JoinSettings#isGuest guest} has no time limit, so it fails instead.
  * </ul>
  *
- * <p>Unlike the daemon, it never replaces the node or the endpoint, because the program's sockets live in them.
+ * <p>Unlike the daemon, it never replaces the node or the endpoint, because the program's sockets live in them. If
+ * the endpoint loses its address, the node moves it to another.
  */
 public final class Member implements Closeable {
     private static final PrintableLog LOG = PrintableLog.of(Member.class);
@@ -192,7 +194,6 @@ public final class Member implements Closeable {
                 ? cluster.membership().map(SwarmMembership::scopeLabels).orElse(Map.of())
                 : wanted.labels();
         var started = new Attachment(
-                node,
                 network,
                 EndpointOptions.DEFAULT.labels(labels),
                 cluster.hasManagers(),
@@ -213,10 +214,10 @@ public final class Member implements Closeable {
         if (attached.network().spec().isEncrypted()) {
             peers.awaitKeys();
         }
-        Optional<String> conflict = Objects.requireNonNull(attachment).conflictOf(attached.endpoint());
-        if (conflict.isPresent()) {
-            throw new IOException(conflict.get() + ": start this JVM again, with "
-                    + settings.wording().option("join", "HOST") + " of a running member");
+        for (Problem problem : attached.node().health().problems()) {
+            if (problem.kind().equals(Problem.FATAL)) {
+                throw new IOException(problem.subject() + ": " + problem.detail());
+            }
         }
         logStart(attached);
     }

@@ -45,15 +45,6 @@ final class GossipCluster implements Cluster {
      */
     private static final Profile PROFILE = profile(Profile.lan(), Duration.ofMillis(100), Duration.ofSeconds(6));
 
-    /** Programs come and go far more often than hosts, so the addresses of absent ones are reused sooner. */
-    private static final PoolsConfig POOLS = PoolsConfig.DEFAULT
-            .ranges(IpamConfig.defaults().quarantine(Duration.ofSeconds(10)))
-            .patience(Duration.ofSeconds(2))
-            .reclaimAfter(Duration.ofDays(1));
-
-    /** A host route with this prefix, or a shorter one, would exclude the whole default pool. */
-    private static final int POOL_PREFIX = 8;
-
     /** A node may learn of its peers before it learns of their networks, so a guest asks this many times. */
     private static final int NETWORK_POLLS = 60;
 
@@ -146,7 +137,7 @@ final class GossipCluster implements Cluster {
             gossip = discovered.gossip();
             node = node.port(discovered.dataPathPort());
         } else {
-            node = node.pools(isFirst && settings.network().subnets().isEmpty() ? avoidingHostRoutes() : POOLS);
+            node = node.pools(DefaultPools.ofHost());
         }
         return new NodeSetup(
                 settings.tuning().config().apply(node).dataPath(address).gossip(gossip), options);
@@ -171,19 +162,9 @@ final class GossipCluster implements Cluster {
         return settings.tuning().gossip().apply(gossip);
     }
 
-    private static PoolsConfig avoidingHostRoutes() throws IOException {
-        IpamConfig ranges = POOLS.ranges();
-        for (Cidr route : HostRoutes.list().keySet()) {
-            if (route.base().isIpv4() && route.prefix() > POOL_PREFIX) {
-                ranges = ranges.exclude(Subnet.parse(route.toString()));
-            }
-        }
-        return POOLS.ranges(ranges);
-    }
-
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
-        return OverlayNode.start(setup.config(), setup.options());
+        return OverlayNode.start(setup.config(), setup.options().selfAssigning());
     }
 
     @Override

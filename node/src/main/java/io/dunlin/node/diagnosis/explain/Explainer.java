@@ -1,5 +1,7 @@
 package io.dunlin.node.diagnosis.explain;
 
+import java.util.regex.Pattern;
+import io.dunlin.node.Problem;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Explanation;
@@ -60,6 +62,10 @@ public record Explainer(NodeView node) {
             follow(source, target, addresses, report);
         } else {
             addUnresolved(source, target, report);
+        }
+        if (report.hasFailed()) {
+            // Whatever has failed is only a symptom of such a problem.
+            node.fatalProblem().ifPresent(fatal -> report.blame(fatal.subject() + ": " + fatal.detail(), "remove that cause, and restart node " + node.name()));
         }
         return report.finish();
     }
@@ -152,6 +158,12 @@ public record Explainer(NodeView node) {
                     Stage.NAME,
                     "endpoint " + host + " is on node " + lost.node() + ", which is down",
                     restart(lost.node()));
+            return;
+        }
+        Optional<String> loss = source == null ? Optional.empty()
+                : node.addressLoss(source.vni(), host.replaceFirst("(?i)\\." + Pattern.quote(source.network().name()) + "$", ""));
+        if (loss.isPresent()) {
+            report.fail(Stage.NAME, loss.get(), "if this lasts, \"overlay-node status\" on its node says why");
             return;
         }
         String unknown = "node " + node.name() + " knows no service, endpoint or node called " + host;

@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.node.Problem;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
@@ -50,6 +51,12 @@ public interface NodeView {
 
     /** Returns the endpoints of other nodes, including those of failed nodes. */
     List<PeerEndpoint> remoteEndpoints(int vni);
+
+    /** Returns why a known endpoint or service has no address, if it has lost it to another. */
+    Optional<String> addressLoss(int vni, String name);
+
+    /** Returns a problem that has cost this node its place in the cluster. */
+    Optional<Problem> fatalProblem();
 
     List<OpenPort> ports(int vni);
 

@@ -72,6 +72,12 @@ final class Report {
         }
     }
 
+    /** Replaces the cause of a failure with one that underlies it. */
+    void blame(String why, String fix) {
+        cause = why;
+        remedy = fix;
+    }
+
     /** Appends another report, and adds a remark to its cause. */
     void append(Report other, String remark) {
         steps.addAll(other.steps);

@@ -1,5 +1,6 @@
 package io.dunlin.node.network.endpoints;
 
+import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.services.AddressConflicts;
 import io.dunlin.node.state.peers.Claim;
@@ -88,6 +89,13 @@ public record SelfAssignment(
         String key = RowKey.of(network.vni(), endpoint.name());
         synchronized (lock) {
             return conflicts.lossOf(new Claim(false, member.generation(), node, key, endpoint.record()));
+        }
+    }
+
+    /** Returns why the named service, wherever it is defined, cannot keep its virtual IPs. */
+    public Optional<String> lossOfService(String name) {
+        synchronized (lock) {
+            return Optional.ofNullable(conflicts.definitions().oldest(NameInNetwork.of(network.vni(), name))).flatMap(this::lossOf);
         }
     }
 

@@ -265,8 +265,7 @@ final class AddressAllocator {
         var unannounced = new TreeSet<>(Unannounced.ORDER);
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
-            // An ownerless network needs no records, unless a node of an earlier version has asked for an address.
-            if (own != null && (!own.isOwnerless() || audited.containsKey(network))) {
+            if (own != null) {
                 audited.put(network, own);
                 Map<Holder, List<IpAddress>> announced = announced(own);
                 recordAnnounced(network, own, announced);
@@ -278,7 +277,12 @@ final class AddressAllocator {
                         var missing = new Unannounced(
                                 network, each.getKey(), each.getValue().attempt());
                         unannounced.add(missing);
-                        audit(missing, each.getValue(), now);
+                        if (own.isOwnerless() && missing.attempt() == Attempt.SEEN) {
+                            // Nobody has asked for this address, so nobody will release it.
+                            ledger.release(network, missing.holder(), Attempt.LAST);
+                        } else {
+                            audit(missing, each.getValue(), now);
+                        }
                     }
                 });
             }

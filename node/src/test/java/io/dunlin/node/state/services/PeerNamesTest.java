@@ -172,7 +172,10 @@ class PeerNamesTest {
                 .map(suffix -> name.substring(0, Math.min(name.length(), 63 - suffix.length())) + suffix)
                 .toList();
         ServiceRecord record = service(name);
-        tasks.forEach(task -> services.entered(peer(task)));
+        for (String task : tasks) {
+            IpAddress own = IpAddress.parse("10.0.0." + (20 + tasks.indexOf(task)));
+            services.entered(new Claim(false, 1, "peer", RowKey.of(VNI, task), endpoint(own)));
+        }
         peerDefines(record);
         assertThat(tasks).allMatch(this::isForwarded);
 

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.overlay.attach;
-
-import org.jspecify.annotations.NullMarked;

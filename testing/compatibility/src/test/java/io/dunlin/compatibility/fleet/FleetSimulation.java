@@ -1,0 +1,210 @@
+package io.dunlin.compatibility.fleet;
+
+import java.util.ArrayList;
+import io.dunlin.lb.Backend;
+import io.dunlin.vxlan.wire.Cidr;
+import java.util.EnumMap;
+import java.util.function.Function;
+import java.util.HashMap;
+import io.dunlin.node.state.identity.Identity;
+import java.net.InetSocketAddress;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.dunlin.lb.Service;
+import io.dunlin.node.packet.policy.ServiceRules;
+import java.util.SplittableRandom;
+import io.dunlin.testkit.VirtualTime;
+
+/**
+ * The life of 3 to 50 JVMs, on virtual time:
+ *
+ * <ol>
+ *   <li>All start at once, behind one name. For two seeds in three, the subnet has barely room for them.
+ *   <li>They are paused, killed, restarted and partitioned, and at some point all are replaced.
+ *   <li>Meanwhile they call services and each other, with fresh and with old addresses. A call follows the tables of its
+ *       two nodes. It may fail, but must neither go astray nor evade the rules.
+ *   <li>Fifteen seconds after the last fault, all must agree, and every call must arrive.
+ * </ol>
+ */
+final class FleetSimulation {
+    private static final long SECOND = 1_000_000_000L;
+    private static final Cidr UNDERLAY = Cidr.parse("198.18.0.0/15");
+    private static final int FAULTS = 8;
+
+    private final VirtualTime time = new VirtualTime();
+    private final SplittableRandom random;
+    private final Function<SimulatedJvm.Settings, SimulatedJvm> version;
+    private final Map<InetSocketAddress, SimulatedHost> hosts = new LinkedHashMap<>();
+    private final List<SimulatedJvm> jvms = new ArrayList<>();
+    private final Map<Violation, String> violations = new EnumMap<>(Violation.class);
+    private final List<String> services;
+    private final int size;
+    private final Cidr subnet;
+    private int sides = 1;
+    private int started;
+
+    enum Violation { MISROUTED, WRONG_CALLER, FORBIDDEN_CALL, DUPLICATE, DISAGREEMENT, UNREACHABLE }
+
+    FleetSimulation(long seed, Function<SimulatedJvm.Settings, SimulatedJvm> version) {
+        this.random = new SplittableRandom(seed);
+        this.version = version;
+        this.services = List.of("web" + seed, "api", "db", "auth" + seed, "audit" + seed); // Their virtual IPs vary.
+        this.size = random.nextInt(3, seed % 10 == 9 ? 51 : 13);
+        int needed = size + services.size() + 3; // Three addresses of a subnet are reserved.
+        this.subnet = Cidr.parse("10.119.0.0/" + (seed % 3 == 0 ? 18 : Integer.numberOfLeadingZeros(needed)));
+    }
+
+    /** Returns the first violation of each kind. */
+    Map<Violation, String> run() {
+        sides = random.nextInt(1, 3);
+        for (int i = 0; i < size; i++) {
+            startNew(services.get(i % services.size()));
+        }
+        int deployment = random.nextInt(FAULTS);
+        for (int i = 0; i < FAULTS; i++) {
+            pass(random.nextLong(8 * SECOND));
+            if (i == deployment) {
+                replaceAll();
+            } else {
+                injectFault();
+            }
+        }
+        pass(jvms.stream().mapToLong(jvm -> jvm.host.pausedUntil).max().orElseThrow() - time.now());
+        partition(1);
+        pass(15 * SECOND);
+        checkAgreement();
+        return violations;
+    }
+
+    private void injectFault() {
+        SimulatedJvm victim = any(jvms);
+        switch (random.nextInt(4)) {
+            case 0 -> victim.host.pausedUntil = Math.max(victim.host.pausedUntil, time.now() + random.nextLong(30 * SECOND));
+            case 1 -> partition(random.nextInt(1, 4));
+            case 2 -> {
+                kill(victim);
+                startNew(victim.service);
+            }
+            default -> {
+                kill(victim);
+                start(victim.name, victim.service, victim.host.address);
+            }
+        }
+    }
+
+    private void replaceAll() {
+        for (SimulatedJvm old : List.copyOf(jvms)) {
+            startNew(old.service);
+            pass(random.nextLong(10 * SECOND / size));
+            if (old.host.isAwake()) {
+                old.gossip.leave(() -> kill(old));
+                jvms.remove(old);
+            } else {
+                kill(old);
+            }
+        }
+    }
+
+    private void partition(int count) {
+        sides = count;
+        hosts.values().forEach(host -> host.side = random.nextInt(sides));
+    }
+
+    private void startNew(String service) {
+        started++;
+        start(service + "-" + started + "-" + random.nextInt(1000), service, UNDERLAY.address(started));
+    }
+
+    private void start(String name, String service, IpAddress address) {
+        var host = new SimulatedHost(address, time, random, hosts);
+        host.side = random.nextInt(sides);
+        SimulatedJvm jvm = version.apply(new SimulatedJvm.Settings(name, service, subnet, host, random.split()));
+        jvms.add(jvm);
+        jvm.start(random.nextLong(random.nextBoolean() ? SECOND : SECOND / 100));
+    }
+
+    private void kill(SimulatedJvm jvm) {
+        jvm.host.close();
+        jvms.remove(jvm);
+    }
+
+    private void pass(long nanos) {
+        long end = time.now() + nanos;
+        while (time.now() < end) {
+            time.pass(Math.min(SECOND / 100, end - time.now()));
+            SimulatedJvm client = any(jvms);
+            String target = random.nextBoolean() ? any(services) : any(jvms).name;
+            if (random.nextBoolean()) {
+                client.resolve(target).ifPresent(address -> client.resolved.put(target, address));
+            }
+            IpAddress address = client.resolved.get(target);
+            if (address != null && client.host.isAwake()) {
+                call(client, target, address);
+            }
+        }
+    }
+
+    /** Returns whether the call has reached a server, which may have denied it. */
+    private boolean call(SimulatedJvm client, String target, IpAddress dialed) {
+        if (client.endpoint == null || !client.mayDial(target, dialed)) {
+            return false;
+        }
+        IpAddress from = client.endpoint.addresses().getFirst();
+        IpAddress to = balance(client, dialed);
+        for (SimulatedJvm server : jvms) {
+            if (to != null && server.isTaken(to) && server.host.isAwake() && server.host.side == client.host.side
+                    && client.routes(to, server) && server.routes(from, client)) {
+                Identity caller = server.identityAt(from);
+                boolean isDenied = new ServiceRules(Map.of(server.service, server.policies.get(server.service)))
+                        .denies(caller, from, server.identityAt(to), IpProtocol.TCP, 80);
+                boolean isAllowed = !server.service.equals("db") || client.service.equals("api") || client.equals(server);
+                String call = client.name + " calls " + target + " at " + dialed + ", and reaches " + server.name;
+                check(target.equals(server.name) || target.equals(server.service), Violation.MISROUTED, call);
+                check(caller.endpoint().equals(client.name), Violation.WRONG_CALLER, call);
+                check(isDenied != isAllowed, Violation.FORBIDDEN_CALL, call);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private @Nullable IpAddress balance(SimulatedJvm client, IpAddress dialed) {
+        Service service = client.services.table().get().serviceAt(SimulatedJvm.VNI.value(), dialed.high(), dialed.low());
+        if (service == null) {
+            return dialed;
+        }
+        List<Backend> healthy = service.backends().stream().filter(each -> each.state() == Backend.State.HEALTHY).toList();
+        return healthy.isEmpty() ? null : any(healthy).addresses().getFirst();
+    }
+
+    private void checkAgreement() {
+        var holders = new HashMap<IpAddress, String>();
+        for (SimulatedJvm server : jvms) {
+            check(server.policies.get("db").equals(SimulatedJvm.DB_POLICY), Violation.DISAGREEMENT, server.name + " lacks the rules");
+            for (String target : List.of(server.name, server.service)) {
+                Optional<IpAddress> own = server.resolve(target);
+                own.ifPresent(address -> check(holders.computeIfAbsent(address, _ -> target).equals(target), Violation.DUPLICATE, target + " has " + address));
+                for (SimulatedJvm client : jvms) {
+                    String pair = target + " from " + client.name;
+                    check(client.resolve(target).equals(own), Violation.DISAGREEMENT, pair);
+                    check(own.isPresent() && call(client, target, own.get()), Violation.UNREACHABLE, pair);
+                }
+            }
+        }
+    }
+
+    private void check(boolean holds, Violation kind, String detail) {
+        if (!holds) {
+            violations.putIfAbsent(kind, detail + " (" + size + " JVMs in " + subnet + ", after " + time.now() / 1_000_000 + " ms)");
+        }
+    }
+
+    private <T> T any(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}

@@ -1,0 +1,108 @@
+package io.dunlin.interop.lifecycle;
+
+import java.util.Arrays;
+import java.io.BufferedReader;
+import java.util.concurrent.ConcurrentHashMap;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.time.Duration;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.io.InputStreamReader;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import java.net.ServerSocket;
+import javax.net.ServerSocketFactory;
+import java.util.Set;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import io.dunlin.overlay.Overlay;
+
+/**
+ * A backend that answers with its name, and keeps calling the services web, api and db. Its name is that of its service,
+ * followed by a hyphen and a number. It uses the library if further arguments give a key file, a subnet and seeds.
+ *
+ * <p>For the input {@code TAG NAME...}, it prints {@code TAG done} once each of these backends has answered again.
+ */
+public final class Replica {
+    private static final int PORT = 7000;
+    private static final int TIMEOUT_MILLIS = 1000;
+    private static final long PAUSE_NANOS = 100_000_000;
+
+    private Replica() {}
+
+    public static void main(String[] arguments) throws IOException {
+        String name = arguments[0];
+        Overlay overlay = arguments.length == 1 ? null : join(arguments);
+        ServerSocket listener = (overlay == null ? ServerSocketFactory.getDefault() : overlay.serverSocketFactory()).createServerSocket(PORT);
+        Set<String> awaited = ConcurrentHashMap.newKeySet();
+        repeat(0, () -> {
+            try (Socket client = listener.accept()) {
+                new DataOutputStream(client.getOutputStream()).writeUTF(name);
+            }
+        });
+        for (String service : List.of("web", "api", "db")) {
+            repeat(PAUSE_NANOS, () -> {
+                String backend = call(overlay, service);
+                if (!backend.startsWith(service) || backend.startsWith("db") && name.startsWith("web")) {
+                    System.out.println("VIOLATION: " + name + " called " + service + ", and " + backend + " answered");
+                }
+                awaited.remove(backend);
+            });
+        }
+        System.out.println("ready");
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            List<String> words = List.of(line.split(" ", -1));
+            awaited.addAll(words.subList(1, words.size()));
+            while (!awaited.isEmpty()) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+            System.out.println(words.get(0) + " done");
+        }
+        if (overlay != null) {
+            overlay.close();
+        }
+    }
+
+    private static Overlay join(String[] arguments) throws IOException {
+        String service = arguments[0].substring(0, arguments[0].indexOf('-'));
+        Overlay.Builder builder = Overlay.named(arguments[0]).service(service).keyFile(Path.of(arguments[1]))
+                .timeout(Duration.ofSeconds(90)).join(Arrays.copyOfRange(arguments, 3, arguments.length));
+        if (!arguments[2].isEmpty()) {
+            builder.subnet(arguments[2]);
+        }
+        return (service.equals("db") ? builder.allowFrom("api") : builder).start();
+    }
+
+    private static String call(@Nullable Overlay overlay, String service) throws IOException {
+        InetAddress address = overlay == null ? InetAddress.getByName(service + ".overlay") : overlay.resolve(service).get(0);
+        try (Socket socket = overlay == null ? new Socket() : overlay.socketFactory().createSocket()) {
+            socket.connect(new InetSocketAddress(address, PORT), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            return new DataInputStream(socket.getInputStream()).readUTF();
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private static void repeat(long pauseNanos, Step step) {
+        var thread = new Thread(() -> {
+            while (true) {
+                try {
+                    step.run();
+                    LockSupport.parkNanos(pauseNanos);
+                } catch (IOException e) {
+                    LockSupport.parkNanos(PAUSE_NANOS); // Calls may fail during a fault. The test checks that they recover.
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+}
