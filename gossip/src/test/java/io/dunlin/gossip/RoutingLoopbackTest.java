@@ -133,8 +133,13 @@ class RoutingLoopbackTest {
             notListening.bind(new InetSocketAddress(literal("127.0.0.1"), 0));
             List<HostPort> seeds = List.of(new HostPort("127.0.0.1", notListening.getLocalPort()));
 
-            assertThat(member.gossip().join(seeds).get())
-                    .isEqualTo(standalone.gossip().join(seeds).get());
+            for (JavaMember each : List.of(member, standalone)) {
+                // JDK 25.0.5 appends "(connect failed)" on some of its paths.
+                assertThat(each.gossip().join(seeds).get().errors())
+                        .singleElement()
+                        .asString()
+                        .startsWith(seeds.getFirst() + ": cannot connect: Connection refused");
+            }
         }
     }
 

@@ -189,7 +189,7 @@ class SocketTransportTest {
         gone.close();
 
         assertThat(((CallResult.Failed) a.call(gone.address, "hello", true)).why())
-                .isEqualTo("cannot connect: Connection refused");
+                .startsWith("cannot connect: Connection refused");
         assertThat(((CallResult.Failed) a.call(InetSocketAddress.createUnresolved("no host", 1), "hello", true)).why())
                 .isEqualTo("unknown host");
         assertThat(a.count(CALLS_FAILED)).isEqualTo(2);
