@@ -12,10 +12,12 @@ import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +34,9 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
     /** Long enough for one retransmission of the SYN. */
     private static final int CONNECT_MILLIS = 1500;
 
+    /** A member that has not begun to respond after this time is overdue. It may be paused. */
+    private static final int OVERDUE_MILLIS = 1000;
+
     private static final int READ_MILLIS = 5000;
     private static final int FIRST_BUFFER = 4096;
 
@@ -44,10 +49,13 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         record Refused() implements Answer {}
 
         /**
-         * Something accepts connections, but has sent no list. It may be a member that has another key and cannot say so,
-         * one that is paused, a proxy in front of one that is still starting, or another program.
+         * Something has ended the call without a list. It may be a member that has another key and cannot say so, a proxy
+         * in front of one that is still starting, or another program.
          */
         record Silent() implements Answer {}
+
+        /** Something accepts connections, but does not respond, like a member that is paused. */
+        record Unresponsive() implements Answer {}
 
         /** A member accepts this node's key on a link, through its TLS port or a proxy. It has sent no list. */
         record Linked(HostPort seed, InetAddress source) implements Answer {}
@@ -58,14 +66,20 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         record Unreachable(String reason) implements Answer {}
     }
 
-    /** Requests the member list with a push/pull exchange in which this side has no members. */
-    Answer members(InetSocketAddress seed) {
+    /**
+     * Requests the member list with a push/pull exchange in which this side has no members.
+     *
+     * @param overdue runs if the response is late, after which the wait continues
+     */
+    Answer members(InetSocketAddress seed, Runnable overdue) {
         try (Socket socket = connect(seed)) {
             try {
-                return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY))
+                return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY), overdue)
                                 instanceof Message.PushPull state
                         ? new Answer.Members(seed, socket.getLocalAddress(), state.nodes())
                         : new Answer.Silent();
+            } catch (SocketTimeoutException _) {
+                return new Answer.Unresponsive();
             } catch (IOException | ProtocolException _) {
                 return new Answer.Silent();
             }
@@ -80,7 +94,7 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
             return member.state() == Message.State.ALIVE; // It cannot be dialed, so only the other members can tell.
         }
         try (Socket socket = connect(member.address())) {
-            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN)) instanceof Message.Ack;
+            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN), () -> {}) instanceof Message.Ack;
         } catch (IOException | ProtocolException _) {
             return false;
         }
@@ -93,7 +107,6 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
                 socket.bind(new InetSocketAddress(source.get(), 0));
             }
             socket.connect(address, CONNECT_MILLIS);
-            socket.setSoTimeout(READ_MILLIS);
             return socket;
         } catch (IOException e) {
             socket.close();
@@ -101,11 +114,26 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         }
     }
 
-    private Message call(Socket socket, Message request) throws IOException, ProtocolException {
+    private static InputStream awaitResponse(Socket socket, Runnable overdue) throws IOException {
+        var in = new PushbackInputStream(socket.getInputStream());
+        socket.setSoTimeout(OVERDUE_MILLIS);
+        try {
+            int first = in.read();
+            if (first >= 0) {
+                in.unread(first);
+            }
+        } catch (SocketTimeoutException _) {
+            overdue.run();
+        }
+        socket.setSoTimeout(READ_MILLIS);
+        return in;
+    }
+
+    private Message call(Socket socket, Message request, Runnable overdue) throws IOException, ProtocolException {
         StreamCodec codec = new StreamCodec(config.label(), config.keyRing(), false, new SecureRandom())
                 .withHeap(Runtime.getRuntime().maxMemory());
         socket.getOutputStream().write(codec.encode(request));
-        InputStream in = socket.getInputStream();
+        InputStream in = awaitResponse(socket, overdue);
         StreamFramer framer = codec.newFramer();
         var buffer = new byte[FIRST_BUFFER];
         int filled = 0;

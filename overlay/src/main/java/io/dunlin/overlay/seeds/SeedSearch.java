@@ -1,6 +1,7 @@
 package io.dunlin.overlay.seeds;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.links.HostLookup;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.node.LinkOptions;
@@ -13,26 +14,34 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the cluster before the node starts. All seeds are asked at once, and again until one of these holds:
+ * Finds the cluster before the node starts. All addresses of all seeds are asked at once, and again until one of these
+ * holds:
  *
  * <ul>
  *   <li>A seed responds, and no running member has this node's name. The route to that seed gives the underlay address.
- *   <li>No seed responds, and this JVM is one of the seeds itself. It becomes the first node, unless it is a guest. If
- *       several do so at the same moment, the later one still reaches the earlier, because each listens before it calls
- *       its seeds.
+ *   <li>No seed responds, and this JVM is one of the seeds itself. It becomes the first node, unless it is a guest. It
+ *       does not wait for a seed that is overdue, because gossip follows the seeds, and merges their clusters.
  *   <li>No seed admits the node, and one refuses it in two attempts in a row. One refusal proves nothing, because the seed
  *       may have started between the questions of an attempt.
  * </ul>
  */
 public final class SeedSearch {
+    /** The number of a name's addresses that one attempt asks. Those of this host are asked in addition. */
+    private static final int MAX_ADDRESSES = 16;
+
     private final GossipConfig config;
     private final Optional<InetAddress> given;
     private final MemberQuery query;
@@ -51,8 +60,20 @@ public final class SeedSearch {
      */
     public record Found(InetAddress address, Optional<HostPort> member) {}
 
-    /** The answer of a seed, and the address that its name resolved to. */
-    private record Reply(HostPort seed, @Nullable InetAddress address, Answer answer) {}
+    /** What the threads of an attempt report. */
+    private sealed interface Event {}
+
+    private record Resolved(List<Target> targets) implements Event {}
+
+    /** An answer. One that is not final says that the target is overdue, and is followed by another. */
+    private record Reply(Target target, Answer answer, boolean isFinal) implements Event {}
+
+    /**
+     * One address of a seed.
+     *
+     * @param address null if the name does not resolve on this host
+     */
+    private record Target(HostPort seed, @Nullable InetAddress address) {}
 
     /**
      * Prepares a search.
@@ -94,45 +115,70 @@ public final class SeedSearch {
     }
 
     private Optional<Found> attempt() throws IOException, InterruptedException {
-        var replies = new LinkedBlockingQueue<Reply>();
-        for (HostPort seed : config.seeds()) {
-            Thread.ofPlatform().daemon().name("dunlin-seed-query").start(() -> replies.add(probeIfNeeded(ask(seed))));
-        }
-        var failures = new ArrayList<Reply>();
-        while (failures.size() < config.seeds().size()) {
-            Reply reply = replies.take();
-            if (reply.answer() instanceof Answer.Members members) {
-                return join(members);
+        var events = new LinkedBlockingQueue<Event>();
+        List<HostPort> seeds = config.seeds().stream().distinct().toList();
+        seeds.forEach(seed -> inBackground(() -> events.add(new Resolved(resolve(seed)))));
+        var targets = new ArrayList<Target>();
+        var replies = new HashMap<Target, Reply>();
+        int unresolved = seeds.size();
+        while (true) {
+            switch (events.take()) {
+                case Resolved resolved -> {
+                    unresolved--;
+                    targets.addAll(resolved.targets());
+                    targets.sort(Comparator.comparingInt(target -> seeds.indexOf(target.seed())));
+                    resolved.targets().forEach(target -> inBackground(() -> ask(target, events::add)));
+                }
+                case Reply reply -> {
+                    if (reply.answer() instanceof Answer.Members members) {
+                        return join(members);
+                    }
+                    if (reply.answer() instanceof Answer.Linked(HostPort seed, InetAddress source)) {
+                        return Optional.of(new Found(source, Optional.of(seed)));
+                    }
+                    replies.put(reply.target(), reply);
+                }
             }
-            if (reply.answer() instanceof Answer.Linked(HostPort seed, InetAddress source)) {
-                return Optional.of(new Found(source, Optional.of(seed)));
+            if (unresolved == 0 && replies.size() == targets.size()) {
+                Optional<InetAddress> own = settings.isGuest() ? Optional.empty() : ownAddressAmong(targets);
+                if (own.isPresent() || replies.values().stream().allMatch(Reply::isFinal)) {
+                    return conclude(
+                            targets.stream()
+                                    .map(target -> Objects.requireNonNull(replies.get(target)))
+                                    .toList(),
+                            own);
+                }
             }
-            failures.add(reply);
         }
-        failures.sort((one, other) ->
-                config.seeds().indexOf(one.seed()) - config.seeds().indexOf(other.seed()));
-        var reasons = new ArrayList<String>();
+    }
+
+    private static void inBackground(Runnable task) {
+        Thread.ofPlatform().daemon().name("dunlin-seed-query").start(task);
+    }
+
+    /** Ends an attempt in which no seed has admitted the node, which may found a cluster at {@code own}. */
+    private Optional<Found> conclude(List<Reply> failures, Optional<InetAddress> own) throws JoinRefusedException {
+        var reasons = new LinkedHashSet<String>();
         String silence = null;
         for (Reply failure : failures) {
-            if (failure.answer() instanceof Answer.Unreachable(String reason)) {
-                reasons.add(failure.seed() + " (" + reason + ")");
-                continue;
+            HostPort seed = failure.target().seed();
+            Answer answer = failure.answer();
+            String keyRefused = settings.wording().keyRefused(seed, config.keyRing() != null);
+            if (answer instanceof Answer.Unreachable(String reason)) {
+                reasons.add(seed + " (" + reason + ")");
+            } else if (answer instanceof Answer.Unresponsive) {
+                reasons.add(seed + " (connected, but no response: the member may be paused or overloaded)");
+            } else if (!(answer instanceof Answer.Silent)) {
+                return failIfRepeated(answer instanceof Answer.Swarm ? settings.wording().swarmFound(seed) : keyRefused);
+            } else if (silence == null && !isAdvertised(failure.target())) { // Docker's proxy holds a mapped port.
+                silence = keyRefused;
             }
-            String refusal = failure.answer() instanceof Answer.Swarm
-                    ? settings.wording().swarmFound(failure.seed())
-                    : settings.wording().keyRefused(failure.seed(), config.keyRing() != null);
-            if (!(failure.answer() instanceof Answer.Silent)) {
-                return failIfRepeated(refusal);
-            }
-            silence = silence == null ? refusal : silence;
         }
         if (silence != null) {
             return awaitRemedy(silence);
         }
         obstacle = settings.wording().unreachable(String.join(", ", reasons));
-        return settings.isGuest()
-                ? Optional.empty()
-                : ownAddressAmong(failures).map(address -> new Found(address, Optional.empty()));
+        return own.map(address -> new Found(address, Optional.empty()));
     }
 
     private Optional<Found> failIfRepeated(String refusal) throws JoinRefusedException {
@@ -151,44 +197,37 @@ public final class SeedSearch {
         return Optional.empty();
     }
 
-    private Reply ask(HostPort seed) {
+    private void ask(Target target, Consumer<Reply> replies) {
+        Answer answer;
         try {
-            Reply reply = null;
-            for (InetAddress address : addressesOf(seed)) {
-                Answer answer = query.members(new InetSocketAddress(address, seed.port()));
-                if (!(answer instanceof Answer.Unreachable)) {
-                    return new Reply(seed, address, answer);
-                }
-                reply = reply == null ? new Reply(seed, address, answer) : reply;
-            }
-            return reply == null ? new Reply(seed, null, new Answer.Unreachable("no address")) : reply;
-        } catch (UnknownHostException _) {
-            return new Reply(seed, null, new Answer.Unreachable("unknown host"));
-        } catch (IOException | RuntimeException e) {
-            return new Reply(seed, null, new Answer.Unreachable(e.toString()));
+            Answer direct = target.address() == null
+                    ? new Answer.Unreachable("unknown host")
+                    : query.members(
+                            new InetSocketAddress(target.address(), target.seed().port()),
+                            () -> replies.accept(new Reply(target, new Answer.Unresponsive(), false)));
+            answer = probeIfNeeded(target, direct);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            answer = new Answer.Unreachable(e.toString());
         }
+        replies.accept(new Reply(target, answer, true));
     }
 
     /** A seed that does not answer a gossip call may be a TLS port, behind the proxy, or a member of a swarm. */
-    private Reply probeIfNeeded(Reply reply) {
-        HostPort seed = reply.seed();
-        try {
-            boolean isProxied = reply.answer() instanceof Answer.Unreachable
-                    && probe.hasProxyFor(seed)
-                    && (reply.address() == null || !Underlay.isLocal(reply.address()));
-            if (!isProxied && !(reply.answer() instanceof Answer.Silent)) {
-                return reply;
-            }
-            Answer answer = switch (probe.identify(seed)) {
-                case SWARM_MEMBER -> new Answer.Swarm();
-                case MEMBER ->
-                    probe.acceptsKey(seed, config) ? new Answer.Linked(seed, sourceFor(seed)) : new Answer.Refused();
-                case NOTHING, OTHER -> reply.answer();
-            };
-            return new Reply(seed, reply.address(), answer);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            return new Reply(seed, reply.address(), new Answer.Unreachable(e.toString()));
+    private Answer probeIfNeeded(Target target, Answer direct) throws IOException, InterruptedException {
+        HostPort seed = target.seed();
+        InetAddress address = target.address();
+        boolean isProxied = direct instanceof Answer.Unreachable
+                && probe.hasProxyFor(seed)
+                && (address == null || !Underlay.isLocal(address));
+        if (!isProxied && !(direct instanceof Answer.Silent) && !(direct instanceof Answer.Unresponsive)) {
+            return direct;
         }
+        return switch (probe.identify(seed)) {
+            case SWARM_MEMBER -> new Answer.Swarm();
+            case MEMBER ->
+                probe.acceptsKey(seed, config) ? new Answer.Linked(seed, sourceFor(seed)) : new Answer.Refused();
+            case NOTHING, OTHER -> direct;
+        };
     }
 
     private InetAddress sourceFor(HostPort seed) throws SocketException {
@@ -197,12 +236,35 @@ public final class SeedSearch {
     }
 
     /** A seed that resolves to loopback means this host, where a node listens on the automatic address by default. */
-    private List<InetAddress> addressesOf(HostPort seed) throws IOException {
-        var addresses = new ArrayList<>(List.of(InetAddress.getAllByName(seed.host())));
-        if (given.isEmpty() && addresses.getFirst().isLoopbackAddress()) {
-            addresses.add(Underlay.automatic());
+    private List<Target> resolve(HostPort seed) {
+        try {
+            var addresses = new ArrayList<>(HostLookup.addresses(seed.host(), System.nanoTime()));
+            if (given.isEmpty() && addresses.getFirst().isLoopbackAddress()) {
+                addresses.add(Underlay.automatic());
+            }
+            if (addresses.size() > MAX_ADDRESSES) {
+                Collections.shuffle(addresses);
+            }
+            var targets = new LinkedHashSet<Target>();
+            for (InetAddress address : addresses) {
+                var target = new Target(seed, address);
+                if (targets.size() < MAX_ADDRESSES || isAdvertised(target) || Underlay.isLocal(address)) {
+                    targets.add(target);
+                }
+            }
+            return List.copyOf(targets);
+        } catch (IOException | RuntimeException _) {
+            return List.of(new Target(seed, null)); // It is reported as unknown, unless the proxy reaches it.
         }
-        return addresses;
+    }
+
+    private boolean isAdvertised(Target target) {
+        HostPort advertise = config.advertise();
+        InetAddress address = target.address();
+        return advertise != null
+                && address != null
+                && address.equals(advertise.address().getAddress())
+                && target.seed().port() == (advertise.port() == 0 ? config.listen() : advertise).port();
     }
 
     private Optional<Found> join(Answer.Members members) throws JoinRefusedException {
@@ -218,9 +280,12 @@ public final class SeedSearch {
         return Optional.of(new Found(members.source(), Optional.of(HostPort.parse(HostPort.text(members.seed()), 0))));
     }
 
-    /** Returns the underlay address if one of the seeds is the address and port that this node is about to listen on. */
-    private Optional<InetAddress> ownAddressAmong(List<Reply> seeds) throws SocketException {
-        for (Reply each : seeds) {
+    /** Returns the underlay address if one of the seeds is the address and port that this node will listen on or advertise. */
+    private Optional<InetAddress> ownAddressAmong(List<Target> seeds) throws SocketException {
+        for (Target each : seeds) {
+            if (isAdvertised(each)) {
+                return Optional.of(given.isPresent() ? given.get() : reachableFrom(seeds));
+            }
             InetAddress address = each.address();
             if (address == null || each.seed().port() != config.listen().port()) {
                 continue;
@@ -240,8 +305,8 @@ public final class SeedSearch {
                 && !seed.host().equalsIgnoreCase("localhost");
     }
 
-    private static InetAddress reachableFrom(List<Reply> seeds) throws SocketException {
-        for (Reply each : seeds) {
+    private static InetAddress reachableFrom(List<Target> seeds) throws SocketException {
+        for (Target each : seeds) {
             InetAddress address = each.address();
             Optional<InetAddress> source =
                     address == null || address.isLoopbackAddress() ? Optional.empty() : Underlay.sourceFor(address);
