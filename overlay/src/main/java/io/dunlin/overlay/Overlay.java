@@ -247,6 +247,7 @@ public final class Overlay implements Closeable {
         private Optional<String> network = Optional.empty();
         private Optional<String> service = Optional.empty();
         private Optional<HostPort> address = Optional.empty();
+        private Optional<String> advertise = Optional.empty();
         private Optional<Supplier<KeyRing>> key = Optional.empty();
         private Optional<Supplier<String>> token = Optional.empty();
         private Optional<Path> state = Optional.empty();
@@ -359,6 +360,15 @@ public final class Overlay implements Closeable {
         }
 
         /**
+         * Sets the IP address that other nodes send to, if it is not one of this program's own, as in a container with mapped
+         * ports. The gossip port (TCP and UDP) and the data-path port (UDP) must be forwarded with their numbers unchanged.
+         */
+        public Builder advertise(String hostAddress) {
+            advertise = Optional.of(MemberValues.advertise(hostAddress));
+            return this;
+        }
+
+        /**
          * Sets a directory for this program only, with which it keeps its address, the access rules and its swarm membership
          * when it restarts. By default, nothing is stored, and closing releases the address.
          */
@@ -412,6 +422,7 @@ public final class Overlay implements Closeable {
             checkCombination();
             Wording wording = new BuilderWording();
             Consumer<String> log = DefaultListener.of(name);
+            var tuning = new NodeTuning(config, UnaryOperator.identity(), options);
             var settings = new JoinSettings(
                     name,
                     List.copyOf(join),
@@ -420,7 +431,7 @@ public final class Overlay implements Closeable {
                     token,
                     state,
                     networkSettings(),
-                    new NodeTuning(config, UnaryOperator.identity(), options),
+                    advertise.map(tuning::advertise).orElse(tuning),
                     Optional.empty(),
                     false,
                     wording,

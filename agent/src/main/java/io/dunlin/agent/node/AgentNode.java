@@ -129,7 +129,7 @@ public final class AgentNode {
                 options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
-                NodeTuning.NONE,
+                options.advertise().map(NodeTuning.NONE::advertise).orElse(NodeTuning.NONE),
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),

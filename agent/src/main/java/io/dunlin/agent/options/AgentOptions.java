@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param state the directory for the swarm membership, or for the addresses that this node allocates
  * @param config the node's configuration file
  * @param address the underlay address or interface, with the gossip port or 0
+ * @param advertise the IP address that other nodes send to, if the ports are forwarded from there
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param host how the JVM uses the host's networks
  * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
@@ -51,6 +52,7 @@ public record AgentOptions(
         Optional<Path> state,
         Optional<Path> config,
         Optional<HostPort> address,
+        Optional<String> advertise,
         List<Cidr> subnets,
         HostPolicy host,
         Duration timeout,
@@ -78,6 +80,7 @@ public record AgentOptions(
                 values.one(Option.STATE, AgentOptions::path),
                 values.one(Option.CONFIG, AgentOptions::path),
                 values.one(Option.ADDRESS, MemberValues::address),
+                values.one(Option.ADVERTISE, MemberValues::advertise),
                 values.all(Option.SUBNET, Cidr::parse),
                 host,
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
@@ -89,7 +92,7 @@ public record AgentOptions(
     private void checkCombination(OptionValues values) {
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
-            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.SUBNET);
+            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.ADVERTISE, Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }

@@ -20,6 +20,7 @@ enum Option {
     STATE("/var/lib/web/dunlin"),
     CONFIG("node.yaml"),
     ADDRESS("192.168.39.1"),
+    ADVERTISE("192.168.39.1"),
     SUBNET("10.1.0.0/24"),
     LISTEN("overlay"),
     WAIT("30s"),

@@ -3,6 +3,7 @@ package io.dunlin.overlay.input;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 
@@ -48,5 +49,16 @@ public final class MemberValues {
             }
         }
         return parsed;
+    }
+
+    /** Validates the address that a member advertises, and returns it in its canonical form. */
+    public static String advertise(String text) {
+        try {
+            var _ = NodeOptions.DEFAULT.advertise(text);
+            return IpAddress.parse(text).toString();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "cannot advertise \"" + text + "\": expected the IP address of one host, without a port", e);
+        }
     }
 }

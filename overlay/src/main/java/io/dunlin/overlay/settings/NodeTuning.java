@@ -1,6 +1,7 @@
 package io.dunlin.overlay.settings;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import java.util.function.UnaryOperator;
@@ -14,4 +15,12 @@ import java.util.function.UnaryOperator;
 public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipConfig> gossip, NodeOptions options) {
     public static final NodeTuning NONE =
             new NodeTuning(UnaryOperator.identity(), UnaryOperator.identity(), NodeOptions.DEFAULT);
+
+    /** Returns a copy that advertises an IP address for both gossip and the data path, with the ports that are bound. */
+    public NodeTuning advertise(String address) {
+        return new NodeTuning(
+                config,
+                base -> gossip.apply(base).advertise(new HostPort(address, 0).toString()),
+                options.advertise(address));
+    }
 }
