@@ -102,6 +102,7 @@ class OutboundOnlyNodeTest {
                 () -> outboundOnly.health().problems().toString(),
                 () -> outboundOnly.health().problems().stream()
                         .anyMatch(problem -> problem.detail().contains("has no link to any member")));
+        assertThat(outboundOnly.explain("web:80").toString()).contains("could relay for it", "advertise");
     }
 
     @Test

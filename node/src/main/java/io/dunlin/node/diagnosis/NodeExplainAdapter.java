@@ -10,12 +10,12 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.PoolsStatus;
-import io.dunlin.node.Problem;
 import io.dunlin.node.diagnosis.explain.EspCounts;
 import io.dunlin.node.diagnosis.explain.Explainer;
 import io.dunlin.node.diagnosis.explain.LocalEndpoint;
 import io.dunlin.node.diagnosis.explain.NodeView;
 import io.dunlin.node.diagnosis.explain.Responder;
+import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.nat.PathStatuses;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.network.AttachedNetwork;
@@ -203,8 +203,16 @@ public record NodeExplainAdapter(
     }
 
     @Override
-    public Optional<String> clusterProblem() {
-        return membership.joinProblems().stream().map(Problem::detail).findFirst();
+    public Optional<ClusterProblem> clusterProblem() {
+        return paths.traversal()
+                .lostRelay()
+                .map(cause -> new ClusterProblem(cause, NodeTraversal.RESTORE_RELAY))
+                .or(() -> membership.joinProblems().stream()
+                        .findFirst()
+                        .map(problem -> new ClusterProblem(
+                                problem.detail(),
+                                "check that the members are up, can be reached, and have the same gossip key;"
+                                        + " \"overlay-node netcheck\" says more")));
     }
 
     @Override

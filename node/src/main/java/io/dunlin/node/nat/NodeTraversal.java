@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,6 +51,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; gossip may call it before {@link #onGossipStarted}.
  */
 public final class NodeTraversal implements PathAgent.Node {
+    /** The remedy for {@link #lostRelay}. */
+    public static final String RESTORE_RELAY = "start a member that others can dial (behind mapped ports, set advertise),"
+            + " or check this node's outgoing TCP connections";
+
     private static final PrintableLog LOG = PrintableLog.of(NodeTraversal.class);
 
     private final NodeEnvironment env;
@@ -309,12 +314,9 @@ public final class NodeTraversal implements PathAgent.Node {
         if (own.state() != Reachability.State.OUTBOUND_ONLY) {
             return List.of();
         }
-        if (own.homes().isEmpty()) {
-            return List.of(new Problem(
-                    Problem.NODE,
-                    "this node",
-                    "it is behind NAT or a firewall, and has no link to any member: check its outgoing TCP"
-                            + " connections"));
+        Optional<String> lostRelay = lostRelay();
+        if (lostRelay.isPresent()) {
+            return List.of(new Problem(Problem.NODE, "this node", lostRelay.get() + ": " + RESTORE_RELAY));
         }
         if (own.membersWithoutSupport().isEmpty() && isUdpBlocked(own)) {
             return List.of(blockedUdp("this node", dataPaths.port()));
@@ -325,6 +327,14 @@ public final class NodeTraversal implements PathAgent.Node {
                         "node " + name,
                         "its version cannot reach this node, which is behind NAT or a firewall: upgrade that node"))
                 .toList();
+    }
+
+    /** Describes that this node is outbound-only and has no home node, if that is so. */
+    public Optional<String> lostRelay() {
+        Reachability own = reachability();
+        return own.state() == Reachability.State.OUTBOUND_ONLY && own.homes().isEmpty()
+                ? Optional.of("it is behind NAT or a firewall, and has no link to any member that could relay for it")
+                : Optional.empty();
     }
 
     /** Stops the agent. The caller must not hold the node's lock. Idempotent. */

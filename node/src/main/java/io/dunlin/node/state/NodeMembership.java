@@ -111,14 +111,19 @@ public final class NodeMembership {
         return lock.await(condition, timeout);
     }
 
-    /** Reports a node that has seeds, but has never joined its cluster. A swarm has its own check for this. */
+    /** Reports a node that is split from its seeds. A swarm has its own check for this. */
     public List<Problem> joinProblems() {
         ClusterMember self = member;
-        List<String> errors = self == null || managers != null ? List.of() : self.seedErrors();
-        return errors.isEmpty()
-                ? List.of()
-                : List.of(new Problem(
-                        Problem.NODE, "this node", "it has joined none of its seeds: " + errors.getFirst()));
+        if (self == null || managers != null) {
+            return List.of();
+        }
+        String cause = self.members() > 1
+                ? "the cluster may be split, because it cannot reach a seed: "
+                : "it has joined none of its seeds: ";
+        return self.seedErrors().stream()
+                .limit(1)
+                .map(error -> new Problem(Problem.NODE, "this node", cause + error))
+                .toList();
     }
 
     /** Returns a description of each unmet readiness prerequisite. */

@@ -44,6 +44,15 @@ public record Explainer(NodeView node) {
                 + " again, or restore the connection to it; \"overlay-node status\" shows its state";
     }
 
+    /** Reports that a peer is out of reach. If this node is cut off itself, the peer may well be running. */
+    static void failOnPeer(NodeView node, Report report, Stage stage, String cause, String fix) {
+        node.clusterProblem()
+                .ifPresentOrElse(
+                        problem -> report.fail(
+                                stage, cause + ", as seen from " + node.name() + ": " + problem.cause(), problem.fix()),
+                        () -> report.fail(stage, cause, fix));
+    }
+
     /**
      * Explains a connection.
      *
@@ -148,7 +157,7 @@ public record Explainer(NodeView node) {
                 .findFirst()
                 .orElse(null);
         if (lost != null) {
-            report.fail(
+            failOnPeer(node, report,
                     Stage.NAME,
                     "endpoint " + host + " is on node " + lost.node() + ", which is down",
                     restart(lost.node()));
@@ -170,7 +179,7 @@ public record Explainer(NodeView node) {
         // Nodes come last, because the endpoint of an agent or an Overlay has the name of its node.
         Optional<String> owner =
                 node.nodeCalled(target.literal().map(IpAddress::toString).orElse(host));
-        Optional<String> problem = node.clusterProblem();
+        Optional<NodeView.ClusterProblem> problem = node.clusterProblem();
         Optional<String> task = taskCalled(source, host);
         if (owner.isPresent() && source == null) {
             new PublishedPortCheck(node, owner.get(), target, report).run();
@@ -186,8 +195,8 @@ public record Explainer(NodeView node) {
         } else if (problem.isPresent()) {
             report.fail(
                     Stage.NAME,
-                    unknown + ", and " + problem.get(),
-                    "check that the members are up and have the same gossip key; \"overlay-node netcheck\" says more");
+                    unknown + ", and " + problem.get().cause(),
+                    problem.get().fix());
         } else if (target.literal().isPresent() || LegalName.mayBeExternal(host)) {
             report.unchecked(Stage.NAME, unknown);
             report.doubt(host + " is not part of the overlay", "test external hosts from the workload, as with curl");

@@ -66,8 +66,15 @@ public interface NodeView {
     /** Returns a node's underlay address, or empty if it cannot be dialed. */
     Optional<IpAddress> addressOf(String node);
 
+    /**
+     * Why this node is cut off from other members.
+     *
+     * @param cause a clause in which "it" is this node
+     */
+    record ClusterProblem(String cause, String fix) {}
+
     /** Returns why this node may not know the rest of its cluster. */
-    Optional<String> clusterProblem();
+    Optional<ClusterProblem> clusterProblem();
 
     /** Sends a query on the topic {@code EXPLAIN}. */
     CompletableFuture<Bytes> ask(String node, Bytes query, Duration timeout);
