@@ -213,11 +213,12 @@ final class RowFetch {
 
     /**
      * Picks the member to fetch from. Usually this is a peer known to have the rows. Sometimes the rows' original
-     * writer is picked instead, which spreads the load when many members need the same rows.
+     * writer is picked instead, which spreads the load when many members need the same rows. A node that is in a
+     * {@linkplain #hurry hurry} does not take that risk, because the writer may be paused.
      */
     private @Nullable String pick(String owner, PendingFetch want) {
         boolean isOwnerLive = peers.isMember(owner);
-        if (isOwnerLive && peers.nextInt(4) == 0) {
+        if (isOwnerLive && peers.nextInt(4) == 0 && (want.sources.isEmpty() || peers.nanoTime() - hurryUntil >= 0)) {
             return owner;
         }
         var sources = want.sources.stream().filter(peers::isMember).toList();

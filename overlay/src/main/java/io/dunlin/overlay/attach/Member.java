@@ -209,10 +209,7 @@ public final class Member implements Closeable {
     /** Takes the last step on this thread. */
     public void awaitPeers(Attached attached) throws IOException, InterruptedException {
         var peers = new PeerSync(attached.node(), settings, progress);
-        peers.awaitPeers();
-        if (attached.network().spec().isEncrypted()) {
-            peers.awaitKeys();
-        }
+        peers.awaitPeers(attached.network().spec().isEncrypted());
         Optional<String> conflict = Objects.requireNonNull(attachment).conflictOf(attached.endpoint());
         if (conflict.isPresent()) {
             throw new IOException(conflict.get() + ": start this JVM again, with "

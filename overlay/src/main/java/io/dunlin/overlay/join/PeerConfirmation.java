@@ -5,6 +5,7 @@ import io.dunlin.node.OverlayNode;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,8 +20,11 @@ public record PeerConfirmation(Round round, LongSupplier nanoClock, Sleeper slee
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The time to wait for the last peer. Gossip suspects a peer that was killed within about this time. */
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
+    /** The time that the remaining peers get after the latest confirmation. An unresponsive peer costs a start this much. */
+    static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The time to wait for the first confirmation. Gossip suspects a peer that was killed within about this time. */
+    static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     /** One comparison with the peers, as {@link NodePeers#synchronize} makes it. */
     public interface Round {
@@ -32,33 +36,39 @@ public record PeerConfirmation(Round round, LongSupplier nanoClock, Sleeper slee
         void sleep(Duration time) throws InterruptedException;
     }
 
+    /** The peers that have confirmed, and whether those are all that were asked. */
+    public record Result(Set<String> confirmed, boolean isComplete) {}
+
     public static PeerConfirmation of(OverlayNode node) {
         return new PeerConfirmation(node.peers()::synchronize, System::nanoTime, Thread::sleep);
     }
 
     /**
-     * Returns whether all live peers have confirmed in time. One unresponsive peer delays the result by a few seconds.
+     * Waits until all live peers have confirmed, or the confirmations have stopped coming.
      *
      * @param firstPeerTimeout how long to wait while the node has no peer; zero if it may be the only node
      */
-    public boolean await(Duration firstPeerTimeout) throws InterruptedException {
+    public Result await(Duration firstPeerTimeout) throws InterruptedException {
         var confirmed = new HashSet<String>();
         long begin = nanoClock.getAsLong();
-        long lastAlone = begin;
+        long lastProgress = begin;
         while (true) {
             Map<String, Boolean> answers = round.run();
+            int before = confirmed.size();
             answers.forEach((peer, agrees) -> {
                 if (agrees) {
                     confirmed.add(peer);
                 }
             });
             long now = nanoClock.getAsLong();
-            if (answers.isEmpty() && now - begin < firstPeerTimeout.toNanos()) {
-                lastAlone = now;
-            } else if (confirmed.containsAll(answers.keySet())) {
-                return true;
-            } else if (now - lastAlone >= PEER_TIMEOUT.toNanos()) {
-                return false;
+            Duration patience = confirmed.isEmpty() ? PEER_TIMEOUT : STRAGGLER_TIMEOUT;
+            boolean awaitsFirstPeer = answers.isEmpty() && now - begin < firstPeerTimeout.toNanos();
+            boolean isComplete = !awaitsFirstPeer && confirmed.containsAll(answers.keySet());
+            if (awaitsFirstPeer || confirmed.size() > before) {
+                lastProgress = now;
+            }
+            if (isComplete || now - lastProgress >= patience.toNanos()) {
+                return new Result(Set.copyOf(confirmed), isComplete);
             }
             sleeper.sleep(POLL_INTERVAL);
         }

@@ -7,7 +7,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
 import java.time.Duration;
-import java.util.List;
+import java.util.Set;
 
 /**
  * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
@@ -18,10 +18,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private static final PrintableLog LOG = PrintableLog.of(PeerSync.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The time to wait for the last peer. Gossip suspects a peer that was killed within about this time. */
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
-
-    /** The time to wait for the keys of the last peer, in which gossip declares a killed peer dead. */
+    /** The time to wait for the keys of a peer that has confirmed, in which gossip declares a killed peer dead. */
     private static final Duration KEY_TIMEOUT = Duration.ofSeconds(15);
 
     /** The time after which a guest, whose start has no time limit, continues without what it is waiting for. */
@@ -30,10 +27,11 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
     void awaitClusterState() throws InterruptedException {
         progress.blockedBy("the cluster responds over TCP, but has not sent its state: either a member is paused or"
-                + " overloaded, or UDP is blocked on the gossip port (allow it in both directions)");
+                + " overloaded, or UDP is blocked on the gossip port (allow it in both directions), or a member behind"
+                + " mapped ports does not advertise its host's address");
         long begin = System.nanoTime();
         while (!node.peers().synchronize().containsValue(true) && !givesUp(begin)) {
-            if (hasPassed(begin, PEER_TIMEOUT) && !node.peers().all().isEmpty()) {
+            if (hasPassed(begin, PeerConfirmation.PEER_TIMEOUT) && !node.peers().all().isEmpty()) {
                 break; // The state of a busy cluster may never be equal on two nodes at the same moment.
             }
             Thread.sleep(POLL_INTERVAL);
@@ -56,22 +54,33 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
         progress.advance();
     }
 
-    /** Waits until the live peers have this node's announcements, and it has theirs. */
-    public void awaitPeers() throws InterruptedException {
-        if (!PeerConfirmation.of(node).await(Duration.ZERO)) {
+    /** Waits until the live peers have this node's announcements, it has theirs, and they have agreed on any keys. */
+    public void awaitPeers(boolean needsKeys) throws InterruptedException {
+        long begin = System.nanoTime();
+        PeerConfirmation.Result result = PeerConfirmation.of(node).await(Duration.ZERO);
+        if (!result.isComplete()) {
             LOG.info(settings.log(), "starting without a confirmation from all peers");
+        }
+        if (needsKeys) {
+            awaitKeys(result.confirmed(), begin);
         }
     }
 
-    /** Waits until the node has agreed on keys with each live peer. */
-    public void awaitKeys() throws InterruptedException {
-        long begin = System.nanoTime();
+    /**
+     * Waits for the keys of the live peers, but not a second time for those that have failed to confirm. A connection to
+     * such a peer repeats its SYN until the keys are there.
+     */
+    private void awaitKeys(Set<String> confirmed, long begin) throws InterruptedException {
         while (node.keys().isPresent()) {
             KeysStatus keys = node.keys().get();
-            List<PeerStatus> live = node.peers().all().stream()
+            Set<String> agreed = node.keyProtection().keySet();
+            boolean awaitsAll = agreed.isEmpty() || !hasPassed(begin, PeerConfirmation.STRAGGLER_TIMEOUT);
+            boolean hasKeys = node.peers().all().stream()
                     .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
-                    .toList();
-            if (keys.epoch() != 0 && keys.peers() >= live.size()) {
+                    .map(PeerStatus::name)
+                    .filter(peer -> awaitsAll || confirmed.contains(peer))
+                    .allMatch(agreed::contains);
+            if (keys.epoch() != 0 && hasKeys) {
                 break;
             }
             if ((keys.epoch() != 0 && keys.peers() > 0 && hasPassed(begin, KEY_TIMEOUT)) || givesUp(begin)) {

@@ -10,7 +10,7 @@ class PeerConfirmationTest {
     private Duration now = Duration.ZERO;
 
     private boolean await(Duration firstPeerTimeout, PeerConfirmation.Round round) throws InterruptedException {
-        return new PeerConfirmation(round, () -> now.toNanos(), time -> now = now.plus(time)).await(firstPeerTimeout);
+        return new PeerConfirmation(round, () -> now.toNanos(), time -> now = now.plus(time)).await(firstPeerTimeout).isComplete();
     }
 
     @Test
@@ -26,6 +26,18 @@ class PeerConfirmationTest {
     void givesUpOnAPeerThatNeverConfirms() throws InterruptedException {
         assertThat(await(Duration.ofSeconds(10), () -> Map.of("a", true, "b", false)))
                 .isFalse();
+        assertThat(now).hasSeconds(1);
+    }
+
+    @Test
+    void waitsForAsLongAsConfirmationsKeepComing() throws InterruptedException {
+        assertThat(await(Duration.ZERO, () -> Map.of("a", true, "b", now.toMillis() > 900, "c", now.toMillis() > 1800)))
+                .isTrue();
+    }
+
+    @Test
+    void waitsLongerForTheFirstConfirmation() throws InterruptedException {
+        assertThat(await(Duration.ZERO, () -> Map.of("a", false))).isFalse();
         assertThat(now).hasSeconds(3);
     }
 
