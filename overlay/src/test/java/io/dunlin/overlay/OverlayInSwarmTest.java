@@ -90,6 +90,13 @@ class OverlayInSwarmTest {
     }
 
     @Test
+    void aNodeWithATokenAdvertisesTheGivenAddress() throws IOException {
+        try (Overlay app = program("app", 3).advertise("127.0.121.4").token(scopedToken()).start()) {
+            assertThat(app.joinAddress()).startsWith("127.0.121.4:");
+        }
+    }
+
+    @Test
     void aMemberWithAStateDirectoryMustNameItsNetwork() throws IOException {
         Overlay.Builder member = program("web", 2).token(manager.joinToken(SwarmRole.WORKER));
 

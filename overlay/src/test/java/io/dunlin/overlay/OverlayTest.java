@@ -228,6 +228,39 @@ class OverlayTest {
                 .doesNotContain("dunlin-start-app");
     }
 
+    /** Returns a port that accepts connections and never responds, like that of a paused member. */
+    private static ServerSocket pausedMember(int host) throws IOException {
+        return new ServerSocket(GossipConfig.DEFAULT_PORT, 50, InetAddress.getByName(host(host)));
+    }
+
+    @Test
+    @Tag("slow")
+    void aPausedSeedDoesNotStopAProgramThatMayFoundTheCluster() throws IOException {
+        try (ServerSocket _ = pausedMember(2);
+                Overlay web = program("web", 1).join(host(2), host(1)).start()) {
+            assertThat(web.resolve("web")).containsExactly(web.address());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPausedSeedIsNotReportedAsAWrongKey() throws IOException {
+        try (ServerSocket _ = pausedMember(2)) {
+            assertThatIOException()
+                    .isThrownBy(program("web", 1).join(host(2)).timeout(Duration.ofSeconds(12))::start)
+                    .withMessageContaining("no response")
+                    .withMessageNotContaining("key");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aProgramFoundsTheClusterIfItAdvertisesTheAddressOfASeed() throws IOException {
+        try (Overlay web = program("web", 1).advertise(host(2)).join(host(2)).start()) {
+            assertThat(web.joinAddress()).isEqualTo(host(2) + ":" + GossipConfig.DEFAULT_PORT);
+        }
+    }
+
     @Test
     void anInterruptEndsTheStart() {
         Thread.currentThread().interrupt();

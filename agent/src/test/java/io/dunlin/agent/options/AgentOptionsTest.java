@@ -12,6 +12,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.TypedAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,16 @@ class AgentOptionsTest {
         assertThat(flag.host().wildcard()).isEqualTo(Exposure.NONE);
         assertThat(flag.address()).contains(new HostPort("eth0", 9000));
         assertThat(flag.mayNameHosts()).isTrue();
+    }
+
+    @Test
+    void advertiseIsTheAddressOfOneHost() {
+        assertThat(AgentOptions.parse("token-file=t", Map.of("DUNLIN_ADVERTISE", "192.0.2.1")).advertise())
+                .contains("192.0.2.1");
+        for (String wrong : List.of("host1", "0.0.0.0", "192.0.2.1:7946", "192.0.2.1,config=node.yaml")) {
+            assertThatThrownBy(() -> AgentOptions.parse("advertise=" + wrong, Map.of()))
+                    .hasMessageContaining("advertise");
+        }
     }
 
     @Test

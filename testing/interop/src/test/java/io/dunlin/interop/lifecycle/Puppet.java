@@ -65,7 +65,8 @@ public final class Puppet {
 
     private static Object result(String verb, String host) throws IOException {
         return switch (verb) {
-            case "listen" -> listen();
+            case "listen" -> listen(new ServerSocket(PORT, 50, InetAddress.getLocalHost()));
+            case "listen-everywhere" -> listen(new ServerSocket(PORT));
             case "resolve" -> InetAddress.getByName(host).getHostAddress();
             case "reverse" -> literal(host).getCanonicalHostName();
             case "call" -> call(host, TIMEOUT_MILLIS);
@@ -105,8 +106,7 @@ public final class Puppet {
     }
 
     /** Greets each client with this JVM's name, and reports how much the client sends, if anything. */
-    private static String listen() throws IOException {
-        var server = new ServerSocket(PORT, 50, InetAddress.getLocalHost());
+    private static String listen(ServerSocket server) {
         startDaemon(() -> {
             while (!server.isClosed()) {
                 try (Socket client = server.accept()) {
