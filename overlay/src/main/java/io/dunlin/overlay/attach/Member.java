@@ -210,10 +210,7 @@ public final class Member implements Closeable {
     /** Takes the last step on this thread. */
     public void awaitPeers(Attached attached) throws IOException, InterruptedException {
         var peers = new PeerSync(attached.node(), settings, progress);
-        peers.awaitPeers();
-        if (attached.network().spec().isEncrypted()) {
-            peers.awaitKeys();
-        }
+        peers.awaitPeers(attached.network().spec().isEncrypted());
         for (Problem problem : attached.node().health().problems()) {
             if (problem.kind().equals(Problem.FATAL)) {
                 throw new IOException(problem.subject() + ": " + problem.detail());
