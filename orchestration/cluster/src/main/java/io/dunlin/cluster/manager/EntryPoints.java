@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The addresses besides the managers' own at which a node can reach its swarm: a TLS port, another worker, or a manager
- * behind a forwarded port. They are stored, because a node behind a firewall may reach nothing else after a restart.
+ * The addresses besides the managers' own at which a node can reach its swarm: a host name, a TLS port, another worker,
+ * or a manager behind a forwarded port. They are stored, because a node may reach nothing else after a restart.
  * Thread-safe.
  *
  * <p>The file has two lists of host and port: the addresses that the user gave, and those that the node has learned.
@@ -47,13 +47,6 @@ final class EntryPoints {
     /** Returns all addresses without resolving their host names. */
     List<InetSocketAddress> unresolved() {
         return Stream.concat(given.stream(), learned.stream()).distinct().toList();
-    }
-
-    /** Returns all addresses. A host name that does not resolve is kept, because a proxy may know it. */
-    List<InetSocketAddress> resolved() {
-        return unresolved().stream()
-                .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
-                .toList();
     }
 
     synchronized void addGiven(Collection<InetSocketAddress> addresses) {

@@ -16,28 +16,30 @@ final class KnownAddresses {
     private final AddressBook book;
     private final WorkerFiles files;
     private final EntryPoints entryPoints;
+    private final HostLookups lookups;
 
     /** Adds the stored addresses of the managers to the book. */
-    static KnownAddresses load(AddressBook book, WorkerFiles files) throws IOException {
+    static KnownAddresses load(AddressBook book, WorkerFiles files, Host host) throws IOException {
         try {
             files.read(MANAGERS).ifPresent(bytes -> book.merge(new ByteReader(bytes)));
         } catch (MalformedBytesException _) {
             // The file is corrupt or from another version. If no manager address is known as a result, the worker
             // reports the error with recovery instructions.
         }
-        return new KnownAddresses(book, files);
+        return new KnownAddresses(book, files, host);
     }
 
     /** Stores the addresses of a node that has just joined. */
-    static KnownAddresses create(AddressBook book, WorkerFiles files) throws IOException {
+    static KnownAddresses create(AddressBook book, WorkerFiles files, Host host) throws IOException {
         files.write(MANAGERS, book.toBytes());
-        return new KnownAddresses(book, files);
+        return new KnownAddresses(book, files, host);
     }
 
-    private KnownAddresses(AddressBook book, WorkerFiles files) throws IOException {
+    private KnownAddresses(AddressBook book, WorkerFiles files, Host host) throws IOException {
         this.book = book;
         this.files = files;
         this.entryPoints = new EntryPoints(files);
+        this.lookups = new HostLookups(host);
     }
 
     /** Groups the addresses by the roles in the node's view. Until it has one, all known managers count as current. */
@@ -48,7 +50,7 @@ final class KnownAddresses {
                         .distinct()
                         .toList())
                 .orElse(all);
-        List<InetSocketAddress> others = without(entryPoints.resolved(), current);
+        List<InetSocketAddress> others = without(lookups.latest(entryPoints.unresolved()), current);
         return new ManagerSelector.Addresses(current, others, without(without(all, current), others));
     }
 
@@ -68,13 +70,16 @@ final class KnownAddresses {
 
     /** Records that a manager has been reached directly at another address than it had. */
     void correct(String manager, InetSocketAddress address) {
-        book.correct(manager, address.getHostString(), address.getPort());
+        book.correct(manager, address.getAddress().getHostAddress(), address.getPort());
         files.writeEventually(MANAGERS, book.toBytes());
     }
 
-    /** Remembers addresses that the user has given, unless they are the managers' own. */
+    /** Remembers addresses that the user has given, except the managers' own IP addresses. A name may move. */
     void addGiven(Collection<InetSocketAddress> addresses) {
-        entryPoints.addGiven(without(addresses, book.all()));
+        List<InetSocketAddress> managers = book.all();
+        entryPoints.addGiven(addresses.stream()
+                .filter(each -> HostLookups.isName(each) || !managers.contains(each))
+                .toList());
     }
 
     /** Remembers the addresses of members that this node has reached, unless they are the managers' own. */

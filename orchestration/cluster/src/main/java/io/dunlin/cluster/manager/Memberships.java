@@ -198,7 +198,7 @@ public final class Memberships {
     private static Admitted requestAdmission(Collection<InetSocketAddress> managers, ManagerSelector.Call<Member> join)
             throws IOException {
         IOException last = null;
-        for (InetSocketAddress each : managers) {
+        for (InetSocketAddress each : HostLookups.expand(managers)) {
             try {
                 return new Admitted(
                         join.to(each),

@@ -129,7 +129,7 @@ public final class Worker implements Closeable {
         // The credentials file is written last, because its presence marks the directory as belonging to a swarm
         // member.
         new StoredAssignments(files).create();
-        KnownAddresses addresses = KnownAddresses.create(setup.book(), files);
+        KnownAddresses addresses = KnownAddresses.create(setup.book(), files, setup.host());
         addresses.addGiven(given);
         var worker = new Worker(
                 setup, files, addresses, WorkerCredentials.create(files, setup.host(), own), Optional.empty(), false);
@@ -155,7 +155,7 @@ public final class Worker implements Closeable {
         Optional<Assignments> stored = new StoredAssignments(files).read();
         // A manager polls only itself, so nothing would expose its clone.
         boolean isManager = stored.filter(each -> each.view().raftId() != 0).isPresent();
-        KnownAddresses addresses = KnownAddresses.load(setup.book(), files);
+        KnownAddresses addresses = KnownAddresses.load(setup.book(), files, setup.host());
         var worker = new Worker(setup, files, addresses, credentials, stored, !isManager);
         stored.ifPresent(setup.listener());
         worker.poller.start();
@@ -173,7 +173,7 @@ public final class Worker implements Closeable {
     public void findManagers(Collection<InetSocketAddress> given) throws IOException {
         IOException failure = new IOException("no manager address was given");
         boolean isFound = false;
-        for (InetSocketAddress address : given) {
+        for (InetSocketAddress address : HostLookups.expand(given)) {
             try (Link link = connector.connect(address, credentials.tls(), CONNECT_TIMEOUT)) {
                 String manager = Subject.of(link.certificate().orElseThrow()).node();
                 if (link.isTunneled()) {
@@ -196,6 +196,7 @@ public final class Worker implements Closeable {
         if (!isFound) {
             throw failure;
         }
+        addresses.addGiven(given.stream().filter(HostLookups::isName).toList());
         session.resetConnections(); // A call to an old address may still be waiting for its timeout.
     }
 

@@ -40,7 +40,11 @@ public final class LinkTunnels implements Tunnels {
 
     @Override
     public Socket open(InetSocketAddress member, Duration timeout) throws IOException {
-        return dialer.dialManager(List.of(hostPort(member)), timeout);
+        // A proxy or a TLS front end may need the name, which in turn may have other addresses than this one.
+        List<HostPort> targets = member.isUnresolved() || hasProxyFor(member)
+                ? List.of(hostPort(member))
+                : List.of(hostPort(member), new HostPort(member.getAddress().getHostAddress(), member.getPort()));
+        return dialer.dialManager(targets, timeout);
     }
 
     @Override
