@@ -74,7 +74,7 @@ public final class ClusterKeys {
         /** Returns the gossip table rows that hold the node records of all live nodes. */
         List<Row> nodes();
 
-        /** Renews the node's other keys, because its machine may have been restored from a snapshot. */
+        /** Renews the node's other keys and signs its record again, after a restore from a snapshot or with a new ID. */
         default void onRollback() {}
 
         /** Returns whether this node is presumed to have discovered all other nodes in the cluster. */
@@ -145,6 +145,9 @@ public final class ClusterKeys {
     private boolean isInstalled = true;
     private boolean isStatusStale;
     private boolean hasReceived;
+
+    /** The ID under which the swarm last listed this node, or null if it has not. */
+    private @Nullable String signer;
     /** Whether received messages wait for the next poll, so that a burst does not rebuild a large table for each. */
     private boolean isCollecting;
 
@@ -178,6 +181,7 @@ public final class ClusterKeys {
         this.wallClock = wallClock;
         this.random = random;
         this.errors = errors;
+        this.signer = node.authenticator().identity(name).signer();
         this.refusals = new RefusedPeers(name);
         this.ticks = new TickSchedule(config.rotation().pause(), nanoClock.getAsLong());
         this.vteps = new VtepAssociations(node);
@@ -240,6 +244,7 @@ public final class ClusterKeys {
             gossipKeys.install(rotation.ring());
         }
         detectRollback();
+        detectNewIdentity();
         long now = nanoClock.getAsLong();
         if (rotation.detectPause(now) || ticks.isDue(now, members.size(), this::hasPendingWork)) {
             tick();
@@ -367,10 +372,26 @@ public final class ClusterKeys {
             LOG.info(
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
                     name);
-            rotation.beginAnew(BootId.random(random), now);
-            node.onRollback();
-            isStatusStale = true;
+            beginAnew();
         }
+    }
+
+    /** A temporary node that joins its swarm again gets a new ID, and its peers reject what it has signed before. */
+    private void detectNewIdentity() {
+        String current = node.authenticator().identity(name).signer();
+        if (current != null && !current.equals(signer)) {
+            if (signer != null) {
+                LOG.info("node {}: joined the swarm again as {}: negotiating new security associations", name, current);
+                beginAnew();
+            }
+            signer = current;
+        }
+    }
+
+    private void beginAnew() {
+        rotation.beginAnew(BootId.random(random), nanoClock.getAsLong());
+        node.onRollback();
+        isStatusStale = true;
     }
 
     private void setMembers(List<Row> nodes) {

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
 public interface ClusterMember {
-    /** Returns this node's ID. */
+    /** Returns this node's ID. A temporary node gets a new one when it joins again. */
     String node();
 
     /** Returns this node's current key, certificate and trusted root CAs; empty in a swarm without certificates. */
@@ -92,7 +92,7 @@ public interface ClusterMember {
     /** Returns a manager's address; empty if it is unknown. */
     Optional<InetSocketAddress> find(String manager);
 
-    /** Returns whether the swarm has removed this node, which is permanent. */
+    /** Returns whether the swarm has removed this node for good, so that it does not join again by itself. */
     boolean isRemoved();
 
     /**

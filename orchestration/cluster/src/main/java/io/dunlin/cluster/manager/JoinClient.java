@@ -77,17 +77,30 @@ public final class JoinClient {
     private static Member request(Link link, RpcMethod method, JoinToken token, String name, KeyPair keys)
             throws IOException {
         try {
-            byte[] request = new ByteWriter()
-                    .constant(method)
-                    .string(token.format())
-                    .byteArray(Keys.signingRequest(keys))
-                    .string(name)
-                    .int32(ClusterState.NEWEST_LEVEL)
-                    .toBytes();
-            return member(keys, link.call(request, RPC_TIMEOUT));
+            return member(keys, link.call(encode(method, token, name, keys), RPC_TIMEOUT));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot join the swarm", e);
         }
+    }
+
+    /** Joins as a temporary node through the managers that a former member knows and trusts. */
+    static Member joinAgain(Session session, JoinToken token, String name, KeyPair keys) throws IOException {
+        try {
+            return member(keys, session.callOnce(encode(RpcMethod.JOIN_TEMPORARY, token, name, keys), RPC_TIMEOUT));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot join the swarm", e);
+        }
+    }
+
+    private static byte[] encode(RpcMethod method, JoinToken token, String name, KeyPair keys)
+            throws IOException, GeneralSecurityException {
+        return new ByteWriter()
+                .constant(method)
+                .string(token.format())
+                .byteArray(Keys.signingRequest(keys))
+                .string(name)
+                .int32(ClusterState.NEWEST_LEVEL)
+                .toBytes();
     }
 
     /** Renews a node's certificate for the same key, even if the current one has expired. */

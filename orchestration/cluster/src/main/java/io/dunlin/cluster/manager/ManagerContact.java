@@ -12,12 +12,6 @@ final class ManagerContact {
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /**
-     * The suffix of the "unknown node" error message. Managers send this error when a node has a valid certificate but
-     * is missing from the cluster state. Released versions send and match this string, so it must not change.
-     */
-    private static final String UNKNOWN = " is no part of this swarm";
-
-    /**
      * Part of the error message for a clone, which must not change. Managers up to version 0.3.0 may blame the
      * original. Their message ends differently, so a node only reports it, and keeps its tasks.
      */
@@ -74,10 +68,15 @@ final class ManagerContact {
      */
     static String explain(RejectedException rejection) {
         String text = String.valueOf(rejection.getMessage());
-        return text.endsWith(UNKNOWN)
+        return rejection.isUnknownNode()
                 ? "the managers do not know this node, because they were restored from a backup taken before it joined:"
                         + " run \"overlay-node swarm leave --force\" here, and join again"
                 : text;
+    }
+
+    /** Records that a temporary node has joined again. */
+    void onReadmitted() {
+        isRemoved = false;
     }
 
     void failed(Throwable failure) {
@@ -91,7 +90,7 @@ final class ManagerContact {
         }
     }
 
-    /** Returns whether the swarm has removed this node, which is permanent. */
+    /** Returns whether the swarm has removed this node's current ID. */
     boolean isRemoved() {
         return isRemoved;
     }

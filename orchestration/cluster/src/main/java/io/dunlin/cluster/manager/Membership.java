@@ -159,9 +159,11 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public String problem() {
-        if (isTemporary() && isRemoved()) {
-            return "this temporary node was removed from the swarm, by \"node rm\", after it had lost contact, or because"
-                    + " its token has expired or has been revoked: start the program again";
+        if (isTemporary() && (isRemoved() || worker.contact().isRemoved())) {
+            return "this temporary node was removed from the swarm, and "
+                    + worker.refusal()
+                            .map(cause -> "stays out until its program is started again: " + cause)
+                            .orElse("is trying to join again");
         }
         if (isRemoved()) {
             return "node " + node()
@@ -285,10 +287,10 @@ public final class Membership implements ClusterMember, Closeable {
         }
     }
 
-    /** Returns whether this node has been removed from the swarm. A removed node can only call {@link #leave}. */
+    /** Returns whether this node is out of the swarm for good. Such a node can only call {@link #leave}. */
     @Override
     public boolean isRemoved() {
-        return worker.contact().isRemoved();
+        return isTemporary() ? worker.refusal().isPresent() : worker.contact().isRemoved();
     }
 
     @Override
@@ -376,7 +378,7 @@ public final class Membership implements ClusterMember, Closeable {
         }
         Thread request = ClusterThreads.builder().name("dunlin-leave-request").start(() -> {
             try {
-                var _ = worker.change(new Command.RemoveTemporaryNode(node()));
+                worker.depart();
             } catch (IOException e) {
                 problem = "cannot notify a manager that this node is leaving: " + e.getMessage();
             }

@@ -17,6 +17,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Creates a {@link Membership}: by initializing, joining or restoring a swarm, or by resuming after a restart. */
@@ -120,7 +121,8 @@ public final class Memberships {
                     setup,
                     advertise,
                     admitted,
-                    new WorkerFiles(setup.directory().resolve(Membership.WORKER), setup.host()));
+                    new WorkerFiles(setup.directory().resolve(Membership.WORKER), setup.host()),
+                    Optional.empty());
         } catch (IOException e) {
             throw new JoinAbortedException(
                     e.getMessage()
@@ -143,7 +145,8 @@ public final class Memberships {
             throws IOException {
         Admitted admitted = requestAdmission(
                 managers, each -> JoinClient.joinTemporarily(token, each, setup.name(), keys, setup.host()));
-        return start(setup, advertise, admitted, WorkerFiles.inMemory(setup.host()));
+        var readmission = new Readmission(token, setup.name(), keys, setup.host());
+        return start(setup, advertise, admitted, WorkerFiles.inMemory(setup.host()), Optional.of(readmission));
     }
 
     /** Generates the key pair that identifies a joining node. */
@@ -174,14 +177,14 @@ public final class Memberships {
         }
     }
 
-    private static Membership start(Membership.Setup setup, String advertise, Admitted admitted, WorkerFiles files)
+    private static Membership start(Membership.Setup setup, String advertise, Admitted admitted, WorkerFiles files, Optional<Readmission> readmission)
             throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
         Member member = admitted.member();
         member.addManagersTo(book);
         Worker worker = Worker.start(
-                Membership.workerSetup(setup, book, listeners), files, member.credentials(), admitted.addresses());
+                Membership.workerSetup(setup, book, listeners), files, member.credentials(), admitted.addresses(), readmission);
         try {
             Manager manager =
                     member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;

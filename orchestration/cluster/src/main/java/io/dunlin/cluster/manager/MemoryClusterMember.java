@@ -107,6 +107,9 @@ public final class MemoryClusterMember implements ClusterMember {
 
     @Override
     public String problem() {
+        if (isRemoved()) {
+            return "node " + node + " was removed from this swarm";
+        }
         return isCutOff ? "no manager is reachable" : "";
     }
 

@@ -37,12 +37,13 @@ final class Session implements Closeable {
     /**
      * Creates a session for one node.
      *
+     * @param node supplies the node's ID, which changes when a temporary node joins again
      * @param tls supplies the TLS context for each new connection, so that renewed certificates take effect
      * @param managers supplies the current addresses
      * @param commitTimeout how long to wait for a command to be committed
      */
     Session(
-            String node,
+            Supplier<String> node,
             Supplier<SSLContext> tls,
             Supplier<ManagerSelector.Addresses> managers,
             BooleanSupplier isLargeSwarm,
@@ -54,7 +55,7 @@ final class Session implements Closeable {
         this.commitTimeout = commitTimeout;
         this.requests = new RequestSequence(node, host.clock());
         this.rpc = new RpcClient(tls, host.nanoClock(), connector);
-        this.selector = new ManagerSelector(node, managers, rpc::ping, host);
+        this.selector = new ManagerSelector(node.get(), managers, rpc::ping, host);
     }
 
     /**

@@ -59,8 +59,12 @@ public final class Worker implements Closeable {
 
     private final Session session;
     private final Thread poller;
+
+    /** Present if the node is temporary. */
+    private final Optional<Readmission> readmission;
+
     private volatile Optional<Assignments> assignments;
-    private volatile String renewalError = "";
+    private volatile Optional<IOException> renewalFailure = Optional.empty();
     private final QueryResponder queries;
     // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
     private Optional<Assignments> delivered = Optional.empty();
@@ -83,7 +87,9 @@ public final class Worker implements Closeable {
             KnownAddresses addresses,
             WorkerCredentials credentials,
             Optional<Assignments> assignments,
+            Optional<Readmission> readmission,
             boolean isOnProbation) {
+        this.readmission = readmission;
         this.addresses = addresses;
         this.connector = new Connector(setup.host().tunnels());
         this.setup = setup;
@@ -95,7 +101,7 @@ public final class Worker implements Closeable {
         this.startedAt = setup.host().nanoClock().getAsLong();
         this.assignments = assignments;
         this.session = new Session(
-                node(),
+                () -> credentials.current().subject().node(),
                 credentials::tls,
                 () -> addresses.grouped(view()),
                 () -> assignments().filter(Assignments::isLargeSwarm).isPresent(),
@@ -116,7 +122,7 @@ public final class Worker implements Closeable {
 
     /** Starts a new worker with existing credentials. */
     static Worker start(Setup setup, Credentials own) throws IOException {
-        return start(setup, new WorkerFiles(setup.directory(), setup.host()), own, List.of());
+        return start(setup, new WorkerFiles(setup.directory(), setup.host()), own, List.of(), Optional.empty());
     }
 
     /**
@@ -124,15 +130,20 @@ public final class Worker implements Closeable {
      *
      * @param given the addresses that the user has given, of which the first one has admitted the node
      */
-    static Worker start(Setup setup, WorkerFiles files, Credentials own, List<InetSocketAddress> given)
+    static Worker start(
+            Setup setup,
+            WorkerFiles files,
+            Credentials own,
+            List<InetSocketAddress> given,
+            Optional<Readmission> readmission)
             throws IOException {
         // The credentials file is written last, because its presence marks the directory as belonging to a swarm
         // member.
         new StoredAssignments(files).create();
         KnownAddresses addresses = KnownAddresses.create(setup.book(), files, setup.host());
         addresses.addGiven(given);
-        var worker = new Worker(
-                setup, files, addresses, WorkerCredentials.create(files, setup.host(), own), Optional.empty(), false);
+        WorkerCredentials credentials = WorkerCredentials.create(files, setup.host(), own);
+        var worker = new Worker(setup, files, addresses, credentials, Optional.empty(), readmission, false);
         given.stream().findFirst().ifPresent(worker.session::prefer);
         worker.poller.start();
         return worker;
@@ -156,7 +167,7 @@ public final class Worker implements Closeable {
         // A manager polls only itself, so nothing would expose its clone.
         boolean isManager = stored.filter(each -> each.view().raftId() != 0).isPresent();
         KnownAddresses addresses = KnownAddresses.load(setup.book(), files, setup.host());
-        var worker = new Worker(setup, files, addresses, credentials, stored, !isManager);
+        var worker = new Worker(setup, files, addresses, credentials, stored, Optional.empty(), !isManager);
         stored.ifPresent(setup.listener());
         worker.poller.start();
         return worker;
@@ -222,6 +233,17 @@ public final class Worker implements Closeable {
         return files.isInMemory();
     }
 
+    /** Returns why this temporary node cannot join again, or empty if it is not out for good. */
+    Optional<String> refusal() {
+        return readmission.flatMap(Readmission::refusal);
+    }
+
+    /** Removes this temporary node from the swarm. It stops polling first, because it would otherwise join again. */
+    void depart() throws IOException {
+        poller.interrupt();
+        var _ = change(new Command.RemoveTemporaryNode(node()));
+    }
+
     /** Returns this node's ID. */
     public String node() {
         return credentials.current().subject().node();
@@ -247,6 +269,9 @@ public final class Worker implements Closeable {
      */
     public String problem() {
         String lost = contact.problem();
+        String renewalError = renewalFailure
+                .map(e -> "cannot renew this node's certificate: " + e.getMessage())
+                .orElse("");
         return Stream.of(lost.isEmpty() ? renewalError : lost, files.problem())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
@@ -323,8 +348,9 @@ public final class Worker implements Closeable {
 
     private void pollLoop() {
         // If a clone kept polling, a manager that has not exposed it would blame the original after its next restart.
-        while (!Thread.currentThread().isInterrupted() && !contact.isClone()) {
+        while (!Thread.currentThread().isInterrupted() && !contact.isClone() && refusal().isEmpty()) {
             try {
+                joinAgainIfDue();
                 boolean isCertified = renewIfDue();
                 poll(isCertified && contact.isEstablished());
                 announceLevel();
@@ -333,7 +359,7 @@ public final class Worker implements Closeable {
                     pause(ERROR_BACKOFF);
                 }
             } catch (RejectedException e) {
-                contact.onRejected(e);
+                onRejected(e);
                 pause(ERROR_BACKOFF);
             } catch (IOException e) {
                 contact.failed(e);
@@ -343,6 +369,25 @@ public final class Worker implements Closeable {
                 contact.failed(e);
                 pause(ERROR_BACKOFF);
             }
+        }
+    }
+
+    private void onRejected(RejectedException rejection) {
+        contact.onRejected(rejection);
+        readmission.ifPresent(each -> each.onRejected(rejection));
+        // Once the certificate has expired, only its renewal reveals that the node has been removed.
+        if (renewalFailure.orElse(null) instanceof RejectedException ofRenewal) {
+            readmission.ifPresent(each -> each.onRejected(ofRenewal));
+        }
+    }
+
+    private void joinAgainIfDue() throws IOException {
+        Optional<Credentials> granted =
+                readmission.isPresent() ? readmission.get().joinIfDue(session) : Optional.empty();
+        if (granted.isPresent()) {
+            credentials.adopt(granted.get());
+            contact.onReadmitted();
+            session.resetConnections();
         }
     }
 
@@ -356,10 +401,10 @@ public final class Worker implements Closeable {
             if (own.isRenewalDue(setup.host().clock().instant()) || own.isFromOldRoot()) {
                 var _ = renew();
             }
-            renewalError = "";
+            renewalFailure = Optional.empty();
             return true;
         } catch (IOException e) {
-            renewalError = "cannot renew this node's certificate: " + e.getMessage();
+            renewalFailure = Optional.of(e);
             return false;
         }
     }
@@ -413,6 +458,10 @@ public final class Worker implements Closeable {
     }
 
     private void adopt(Assignments now) throws IOException {
+        if (readmission.isPresent() && !readmission.get().accepts(now.view())) {
+            var _ = change(new Command.RemoveTemporaryNode(node()));
+            throw RejectedException.removed(node());
+        }
         if (delivered.filter(now::isSameAs).isEmpty()) {
             stored.replace(assignments, now);
             assignments = Optional.of(now);

@@ -4,6 +4,7 @@ import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.rpc.Connector;
+import io.dunlin.cluster.rpc.RejectedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +101,7 @@ final class WorkerCredentials {
             try {
                 member = JoinClient.renew(own, connector, manager, host.random(), host.clock());
             } catch (IOException e) {
-                last = e;
+                last = last instanceof RejectedException ? last : e; // An answer tells more than a silent address.
                 continue;
             }
             Credentials next = member.credentials();
@@ -133,7 +134,8 @@ final class WorkerCredentials {
         trustedPems = roots;
     }
 
-    private void adopt(Credentials next) throws IOException {
+    /** Uses other credentials for all new connections. */
+    synchronized void adopt(Credentials next) throws IOException {
         SSLContext context = tls(next, host);
         files.writeEventually(FILE, pem(next));
         trustedPems = List.of();

@@ -27,6 +27,24 @@ public final class RejectedException extends IOException {
     }
 
     /**
+     * Returns whether the caller has a valid certificate, but is missing from the cluster state. This matches the words
+     * that all versions send.
+     */
+    public boolean isUnknownNode() {
+        return String.valueOf(getMessage()).endsWith(" is no part of this swarm");
+    }
+
+    /** Returns whether a join used the key of a departed temporary node. This matches the words that all versions send. */
+    public boolean isDeparture() {
+        return String.valueOf(getMessage()).contains(" has departed from this swarm: ");
+    }
+
+    /** Returns whether a join used the key of a node that an operator has removed. */
+    public boolean isJoinOfRemovedNode() {
+        return String.valueOf(getMessage()).contains(REMOVED + ": ");
+    }
+
+    /**
      * Returns whether the managers cannot commit anything at the moment, so that a later attempt may succeed after all.
      * This matches the words that all versions send.
      */

@@ -236,6 +236,9 @@ public final class SwarmMembership implements Closeable {
                 options.gateway(options.gateway().closePort(settings.listen().port()))
                         .ports(portPolicy(config, options.ports(), advertise)));
         managers.enforceRulesOn(node, settings.log());
+        if (settings.isTemporary()) {
+            managers.renewAddressesOn(node, settings.log());
+        }
         return node;
     }
 
@@ -345,7 +348,7 @@ public final class SwarmMembership implements Closeable {
         return membership.attachableNetworks();
     }
 
-    /** Returns whether the managers have removed this node, which is permanent. */
+    /** Returns whether the managers have removed this node for good. */
     public boolean isRemoved() {
         return membership.isRemoved();
     }

@@ -29,6 +29,9 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
 
     @Override
     public List<Problem> get() {
+        if (member.isRemoved() || member.isClone()) {
+            return List.of(new Problem(Problem.FATAL, SELF, member.problem())); // All else follows from this.
+        }
         var problems = new ArrayList<Problem>();
         String problem = member.problem();
         if (!problem.isEmpty()) {

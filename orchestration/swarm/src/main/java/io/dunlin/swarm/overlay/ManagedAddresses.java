@@ -54,6 +54,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final Consumer<Assignments> listener = this::onAssignments;
     private final AddressCollector collector;
     private final Thread cleaner;
+    private volatile Runnable refusalListener = () -> {};
 
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
@@ -73,7 +74,7 @@ final class ManagedAddresses implements AddressAuthority {
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
         this.beforeAttach = beforeAttach;
-        this.requests = new AddressRequestQueue(membership, host, held::onRejected);
+        this.requests = new AddressRequestQueue(membership, host, this::onRejected);
         this.collector = new AddressCollector(requests);
         membership.addListener(listener);
         this.cleaner = BlockingThreads.builder()
@@ -93,6 +94,16 @@ final class ManagedAddresses implements AddressAuthority {
     private void onAssignments(Assignments assignments) {
         collector.inherit(assignments.view());
         held.reconcile(assignments.view());
+    }
+
+    /** Sets the listener that runs after an endpoint has got a {@link #refusal}. It must not block. */
+    void setRefusalListener(Runnable listener) {
+        refusalListener = listener;
+    }
+
+    private void onRejected(AddressRequestQueue.Endpoint endpoint, List<Address> addresses, String reason) {
+        held.onRejected(endpoint, addresses, reason);
+        refusalListener.run();
     }
 
     private void claim(AddressRequestQueue.Endpoint endpoint, List<Address> addresses) {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -49,6 +50,7 @@ public final class SwarmManagers implements Managers {
     private final AtomicReference<SwarmAllocations> allocations = new AtomicReference<>(SwarmAllocations.NONE);
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable AccessReconciler access;
+    private volatile @Nullable AddressRenewal renewal;
     private volatile @Nullable LeaderRounds keyRounds;
     private volatile @Nullable Thread keyRotator;
 
@@ -75,6 +77,14 @@ public final class SwarmManagers implements Managers {
     public void enforceRulesOn(OverlayNode node, Consumer<String> log) {
         var started = new AccessReconciler(membership, node, log);
         access = started;
+        started.start();
+    }
+
+    /** Starts the {@link AddressRenewal} of the temporary node that was started with this object. */
+    public void renewAddressesOn(OverlayNode node, Consumer<String> log) {
+        var started = new AddressRenewal(node, log);
+        renewal = started;
+        Objects.requireNonNull(addresses, "the node has not been started").setRefusalListener(started::onRefused);
         started.start();
     }
 
@@ -219,6 +229,10 @@ public final class SwarmManagers implements Managers {
         AccessReconciler rules = access;
         if (rules != null) {
             rules.stop();
+        }
+        AddressRenewal renewing = renewal;
+        if (renewing != null) {
+            renewing.stop();
         }
         LeaderRounds rounds = keyRounds;
         if (rounds != null) {

@@ -62,6 +62,7 @@ public final class TaskAgent implements AutoCloseable {
 
     // The following fields are guarded by this.
     private @Nullable NodeCapacity offered;
+    private String offeredBy = "";
     private boolean isOfferExtended;
     private boolean isStopped;
 
@@ -171,9 +172,11 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** Reports a changed capacity. The report is repeated when the managers begin to store its description. */
+    /** Reports a changed capacity. It is repeated for a new node ID, and when the managers begin to store descriptions. */
     private synchronized void offer(NodeCapacity capacity, boolean isExtended) {
-        if (!isStopped && (!capacity.equals(offered) || isExtended != isOfferExtended)) {
+        String node = member.node();
+        if (!isStopped && (!capacity.equals(offered) || isExtended != isOfferExtended || !node.equals(offeredBy))) {
+            offeredBy = node;
             offered = capacity;
             isOfferExtended = isExtended;
             reports.offer(capacity);
