@@ -96,8 +96,11 @@ class RejoinTest {
             assertReaches(manager, "before", server, listener);
             var old = server.spec().addresses();
 
-            String id = second.requireManager()
-                    .read(state -> state.temporaryNodes().ids().iterator().next());
+            String id = manager.swarm().members().stream()
+                    .filter(SwarmMember::isTemporary)
+                    .findFirst()
+                    .orElseThrow()
+                    .id();
             assertThat(second.change(new Command.RemoveTemporaryNode(id))).isEqualTo(Outcome.DONE);
             assertThat(second.change(new Command.RetireKeys())).isEqualTo(Outcome.DONE);
 
