@@ -93,7 +93,7 @@ public final class JoinClient {
     }
 
     private static byte[] encode(RpcMethod method, JoinToken token, String name, KeyPair keys)
-            throws IOException, GeneralSecurityException {
+            throws GeneralSecurityException {
         return new ByteWriter()
                 .constant(method)
                 .string(token.format())
