@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis;
 
+import io.dunlin.node.Problem;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;

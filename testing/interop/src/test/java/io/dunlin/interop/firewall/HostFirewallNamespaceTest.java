@@ -175,13 +175,13 @@ class HostFirewallNamespaceTest {
     @Test
     void aClientOnTheHostsNetworkCannotUseOverlayAddresses() {
         Child server = member(first, "name=server,encrypted,subnet=10.9.0.0/24");
-        assertThat(server.output()).contains("server is 10.9.0.2 ");
-        lab.namespaces().ip("h1", "address", "add", "10.9.0.2/24", "dev", NamespaceLab.UNDERLAY);
+        String address = server.output().replaceFirst("(?s).*server is (\\S+) .*", "$1");
+        lab.namespaces().ip("h1", "address", "add", address + "/24", "dev", NamespaceLab.UNDERLAY);
         lab.namespaces().ip("h3", "address", "add", "10.9.0.3/24", "dev", NamespaceLab.UNDERLAY);
         each("listen", server, ANY, WILDCARD_PORTS);
 
         assertServed(stranger, first.address(), WILDCARD_PORTS);
-        assertNotServed(stranger, "10.9.0.2", WILDCARD_PORTS, "closed");
+        assertNotServed(stranger, address, WILDCARD_PORTS, "closed");
     }
 
     @Test

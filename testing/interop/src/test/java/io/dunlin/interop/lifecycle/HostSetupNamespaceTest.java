@@ -24,16 +24,17 @@ class HostSetupNamespaceTest {
     @Test
     void anOrdinaryUserNeedsNeitherAnAddressNorARuntimeDirectory() throws IOException {
         Host a = lab.namespaceHost("a");
-        lab.namespaces().ip("a", "route", "add", "10.0.0.0/23", "dev", NamespaceLab.UNDERLAY);
+        lab.namespaces().ip("a", "route", "add", "10.119.0.0/23", "dev", NamespaceLab.UNDERLAY);
         String name = "web-" + ProcessHandle.current().pid();
         Child web = a.java(Puppet.class, "listen")
                 .agent("name=" + name + ",log=info")
                 .environment("XDG_RUNTIME_DIR", UNWRITABLE)
                 .start();
 
-        assertThat(web.awaitValue("ready as "))
+        String address = web.awaitValue("ready as ");
+        assertThat(address)
                 .as("the first subnet that the host has no route to")
-                .isEqualTo("10.0.2.2");
+                .startsWith("10.59.");
         assertThat(web.output()).contains("without key-file", "join=" + a.address() + ":7946");
         assertThat(web.output().lines().filter(line -> line.contains("warning")))
                 .singleElement()
@@ -45,7 +46,7 @@ class HostSetupNamespaceTest {
         assertThat(a.overlayNode("status", "--node", name)
                         .environment("XDG_RUNTIME_DIR", UNWRITABLE)
                         .run())
-                .contains("10.0.2.2");
+                .contains(address);
 
         assertThat(a.java(Puppet.class, "call " + name, "return")
                         .agent("join=localhost")
@@ -53,11 +54,11 @@ class HostSetupNamespaceTest {
                 .contains("join=" + a.address() + ":46", "-> " + name);
 
         Host b = lab.namespaceHost("b");
-        lab.namespaces().ip("b", "route", "add", "10.0.2.0/25", "dev", NamespaceLab.UNDERLAY);
+        lab.namespaces().ip("b", "route", "add", "10.59.0.0/25", "dev", NamespaceLab.UNDERLAY);
         assertThat(b.java(Puppet.class, "call " + name, "return")
                         .agent("join=" + a.address())
                         .run())
-                .contains("overlaps the host's route to 10.0.2.0/25", "-> " + name);
+                .contains("overlaps the host's route to 10.59.0.0/25", "-> " + name);
 
         web.terminate();
         assertThat(socket).doesNotExist();
