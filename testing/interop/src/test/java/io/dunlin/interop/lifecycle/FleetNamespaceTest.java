@@ -125,7 +125,7 @@ class FleetNamespaceTest {
         String key = host.write("key-" + name, StartFailureTest.KEY).toString();
         List<String> seeds = hosts.stream().map(Host::address).toList();
         Jvm jvm = kind == Kind.AGENT
-                ? host.java(Replica.class, name).agent("name=" + name + ",private,log=info,wait=90s,service=" + service + ",key-file=" + key
+                ? host.java(classPath(kind), Replica.class.getName(), name).agent("name=" + name + ",private,log=info,wait=90s,service=" + service + ",key-file=" + key
                         + ",join=" + String.join(",join=", seeds) + (subnet.isEmpty() ? "" : ",subnet=" + subnet) + (service.equals("db") ? ",allow-from=api" : ""))
                 : host.java(classPath(kind), Replica.class.getName(), Stream.concat(Stream.of(name, key, subnet), seeds.stream()).toArray(String[]::new))
                         .options("--enable-native-access=ALL-UNNAMED");
