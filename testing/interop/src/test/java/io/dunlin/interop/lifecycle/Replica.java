@@ -32,6 +32,8 @@ public final class Replica {
     private static final int TIMEOUT_MILLIS = 1000;
     private static final long PAUSE_NANOS = 100_000_000;
 
+    private static final Set<String> FAILURES = ConcurrentHashMap.newKeySet();
+
     private Replica() {}
 
     public static void main(String[] arguments) throws IOException {
@@ -58,7 +60,11 @@ public final class Replica {
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             List<String> words = List.of(line.split(" ", -1));
             awaited.addAll(words.subList(1, words.size()));
-            while (!awaited.isEmpty()) {
+            for (int i = 1; !awaited.isEmpty(); i++) {
+                if (i % 100 == 0) {
+                    System.out.println("no answer from " + awaited + "; recent failures: " + FAILURES);
+                    FAILURES.clear();
+                }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             System.out.println(words.get(0) + " done");
@@ -98,7 +104,8 @@ public final class Replica {
                     step.run();
                     LockSupport.parkNanos(pauseNanos);
                 } catch (IOException e) {
-                    LockSupport.parkNanos(PAUSE_NANOS); // Calls may fail during a fault. The test checks that they recover.
+                    FAILURES.add(e.toString()); // Calls may fail during a fault. The test checks that they recover.
+LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
         });
