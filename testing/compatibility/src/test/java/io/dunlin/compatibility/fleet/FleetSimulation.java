@@ -192,7 +192,7 @@ final class FleetSimulation {
                 for (SimulatedJvm client : jvms) {
                     String pair = target + " from " + client.name;
                     check(client.resolve(target).equals(own), Violation.DISAGREEMENT, pair);
-                    check(own.isPresent() && call(client, target, own.get()), Violation.UNREACHABLE, pair);
+                    check(client.resolve(target).filter(address -> call(client, target, address)).isPresent(), Violation.UNREACHABLE, pair);
                 }
             }
         }
