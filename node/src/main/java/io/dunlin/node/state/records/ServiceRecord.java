@@ -74,7 +74,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
 
     /**
      * Returns a definition that replaces this one on all nodes. It is dated a millisecond earlier, because the oldest wins
-     * in every version, also against the copies that are retained for failed nodes.
+     * in every version.
      */
     public ServiceRecord replacedBy(ServiceSpec changed, String node) {
         return new ServiceRecord(vni, changed, node, Math.max(0, createdAtMillis - 1));

@@ -75,7 +75,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final RejectionLog refusals;
     private final PeerNames peerNames;
 
-    private final ServiceDefinitions definitions = new ServiceDefinitions(this::hasAssignableVips);
+    private final ServiceDefinitions definitions = new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
     private final AddressHolders holders = new AddressHolders(definitions);
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final EndpointClaims endpoints = new EndpointClaims(holders);
@@ -150,6 +150,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     /** Sets the action for addresses that pass to another holder. It runs before any name leads to the new one. */
     public void onHandover(BiConsumer<Vni, Set<IpAddress>> action) {
         onHandover = action;
+    }
+
+    private boolean hasLiveEndpoint(Vni vni, IpAddress address) {
+        return holders.claims(vni, address).stream().anyMatch(claim -> !claim.isRetained());
     }
 
     private boolean hasAssignableVips(ServiceRecord record) {
@@ -338,6 +342,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void entered(Claim claim) {
         countIngress(claim, 1);
         holders.update(claim, true);
+        definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
@@ -346,6 +351,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void left(Claim claim) {
         countIngress(claim, -1);
         holders.update(claim, false);
+        definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.leave(claim, changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }

@@ -1,5 +1,7 @@
 package io.dunlin.node.state.services;
 
+import java.util.function.BiPredicate;
+import io.dunlin.node.state.records.EndpointRecord;
 import java.util.function.Predicate;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -17,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The service definitions announced by all nodes, including this one. If several definitions have the same name, the
  * oldest wins, regardless of which node announces it. If several services have the same virtual IP, the oldest service
- * keeps it and the others are ignored. All nodes resolve these conflicts identically. Guarded by the node's lock.
+ * keeps it and the others are ignored. All nodes resolve these conflicts identically.
+ *
+ * <p>Only the nodes that saw a node fail retain its definitions. These must therefore yield to every live service and
+ * endpoint, or the nodes would disagree. Guarded by the node's lock.
  */
 public final class ServiceDefinitions {
     /**
@@ -26,10 +31,8 @@ public final class ServiceDefinitions {
      * @param isHeld whether that node has failed. The service is retained, because it may have backends on other nodes
      */
     record Announcement(ServiceRecord record, String announcer, boolean isHeld) {
-        static final Comparator<Announcement> OLDEST_FIRST = Comparator.comparing(
-                        Announcement::record, ServiceRecord.OLDEST_FIRST)
+        static final Comparator<Announcement> BEST_FIRST = Comparator.comparing(Announcement::isHeld).thenComparing(Announcement::record, ServiceRecord.OLDEST_FIRST)
                 .thenComparing(announcement -> announcement.record().spec().name())
-                .thenComparing(Announcement::isHeld)
                 .thenComparing(Announcement::announcer);
 
         NameInNetwork name() {
@@ -46,9 +49,11 @@ public final class ServiceDefinitions {
     private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
     private final Set<NameInNetwork> contested = new HashSet<>();
     private final Predicate<ServiceRecord> isUsable;
+    private final BiPredicate<Vni, IpAddress> hasLiveEndpoint;
 
-    /** Ignores the definitions that fail the test, such as those from a network with the same VNI but another subnet. */
-    ServiceDefinitions(Predicate<ServiceRecord> isUsable) {
+    /** Ignores the definitions that are not usable, such as those from a network with the same VNI but another subnet. */
+    ServiceDefinitions(Predicate<ServiceRecord> isUsable, BiPredicate<Vni, IpAddress> hasLiveEndpoint) {
+        this.hasLiveEndpoint = hasLiveEndpoint;
         this.isUsable = isUsable;
     }
 
@@ -73,10 +78,10 @@ public final class ServiceDefinitions {
             vipsOf(before).forEach(vip -> remove(byVip, vip, before));
         }
         if (announcement != null && isUsable.test(announcement.record())) {
-            byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+            byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.BEST_FIRST))
                     .add(announcement);
             vipsOf(announcement)
-                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Announcement.BEST_FIRST))
                             .add(announcement));
             touch(announcement.name(), touched);
         }
@@ -86,7 +91,7 @@ public final class ServiceDefinitions {
 
     private void updateContested(NameInNetwork name) {
         TreeSet<Announcement> all = byName.get(name);
-        if (all != null && !all.first().record().equals(all.last().record())) {
+        if (all != null && all.stream().anyMatch(each -> !each.isHeld() && !each.record().equals(all.first().record()))) {
             contested.add(name);
         } else {
             contested.remove(name);
@@ -126,10 +131,10 @@ public final class ServiceDefinitions {
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);
         var vips = new HashSet<Vip>();
-        byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST))
+        byName.getOrDefault(name, new TreeSet<>(Announcement.BEST_FIRST))
                 .forEach(announcement -> vips.addAll(vipsOf(announcement)));
         for (Vip vip : vips) {
-            byVip.getOrDefault(vip, new TreeSet<>(Announcement.OLDEST_FIRST))
+            byVip.getOrDefault(vip, new TreeSet<>(Announcement.BEST_FIRST))
                     .forEach(other -> touched.add(other.name()));
         }
     }
@@ -181,15 +186,25 @@ public final class ServiceDefinitions {
         }
         for (Announcement announcement : all) {
             if (announcement.record().equals(oldest(announcement.name()))) {
-                return announcement.name();
+                return announcement.isHeld() && hasLiveEndpoint.test(vni, address) ? null : announcement.name();
             }
         }
         return null;
     }
 
+    /** Marks the services that claim one of an endpoint's addresses, because that endpoint has appeared or disappeared. */
+    void touchRivals(EndpointRecord endpoint, Set<NameInNetwork> touched) {
+        for (IpAddress address : endpoint.addresses()) {
+            Set<Announcement> rivals = byVip.get(new Vip(endpoint.vni(), address));
+            if (rivals != null) {
+                rivals.forEach(each -> touched.add(each.name()));
+            }
+        }
+    }
+
     /** Returns the live nodes that announce the winning (oldest) definition of the named service. */
     List<String> announcersOf(NameInNetwork name) {
-        return byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST)).stream()
+        return byName.getOrDefault(name, new TreeSet<>(Announcement.BEST_FIRST)).stream()
                 .filter(announcement ->
                         !announcement.isHeld() && announcement.record().equals(oldest(name)))
                 .map(Announcement::announcer)

@@ -246,9 +246,8 @@ class KnownServicesPropertyTest {
     private Stream<Seen> claimants() {
         return rows.values().stream()
                 .filter(seen -> seen.record().vips().stream().allMatch(KnownServicesPropertyTest::isOurs))
-                .sorted(Comparator.comparing(Seen::record, ServiceRecord.OLDEST_FIRST)
+                .sorted(Comparator.comparing(Seen::held).thenComparing(Seen::record, ServiceRecord.OLDEST_FIRST)
                         .thenComparing(seen -> seen.record().spec().name())
-                        .thenComparing(Seen::held)
                         .thenComparing(seen -> seen.row().owner()));
     }
 }

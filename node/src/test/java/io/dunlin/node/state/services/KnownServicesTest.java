@@ -168,7 +168,7 @@ class KnownServicesTest {
 
     @Test
     void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
-        var claims = new EndpointClaims(new AddressHolders(new ServiceDefinitions(_ -> true)));
+        var claims = new EndpointClaims(new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)));
         var agent = NameInNetwork.of(VNI, "agent");
         claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
         claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
@@ -179,6 +179,19 @@ class KnownServicesTest {
                 .containsExactly("10.0.0.12 on node a", "10.0.0.13 on node b", "10.0.0.14 on node c");
         claims.leave(stranger, new HashSet<>());
         assertThat(claims.unrelatedDuplicates(agent)).isEmpty();
+    }
+
+    @Test
+    void aRetainedDefinitionYieldsToALiveEndpointAndToALiveDefinition() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        services.apply(new Removed(row("a", record("web", "10.0.0.5", "a", 1)), Cause.OWNER_FAILED));
+        assertThat(service("web")).isNotNull();
+
+        services.entered(claim("c", "db", "10.0.0.5", null));
+        assertThat(service("web")).isNull();
+
+        announces("b", record("web", "10.0.0.6", "b", 2));
+        assertThat(Objects.requireNonNull(service("web")).vips()).containsExactly(IpAddress.parse("10.0.0.6"));
     }
 
     @Test
