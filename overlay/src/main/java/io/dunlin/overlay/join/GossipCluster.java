@@ -34,11 +34,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster without managers, which the node joins through its seeds or founds. */
 final class GossipCluster implements Cluster {
     private static final String DEFAULT_NETWORK = "overlay";
 
+    /**
+     * How many times longer a suspicion lasts if nobody confirms it. After a partition, nobody can, because the others
+     * have forgotten the suspect. A JVM that is wrongly declared dead returns by itself, so memberlist's 6 gains little.
+     */
+    private static final int UNCONFIRMED_SUSPICION = 2;
     /**
      * The LAN profile with two shorter intervals. Faster gossip halves the waits for conflicts and for leaving. Members
      * call a lost seed three times per push/pull interval, which is how they find a restarted first node.
@@ -55,6 +61,7 @@ final class GossipCluster implements Cluster {
     private final Resources resources;
 
     private boolean isFirst;
+    private @Nullable SeedSearch search;
 
     GossipCluster(JoinSettings settings, Progress progress, Resources resources) {
         this.settings = settings;
@@ -68,7 +75,7 @@ final class GossipCluster implements Cluster {
                 base.probeTimeout(),
                 base.indirectChecks(),
                 base.suspicionMult(),
-                base.suspicionMaxTimeoutMult(),
+                UNCONFIRMED_SUSPICION,
                 base.awarenessMax(),
                 gossipInterval,
                 base.gossipNodes(),
@@ -123,7 +130,8 @@ final class GossipCluster implements Cluster {
                 ? Optional.of(Underlay.named(settings.address().get().host()))
                 : Optional.empty();
 
-        SeedSearch.Found found = new SeedSearch(gossip, given, options.links(), settings, progress).run();
+        search = new SeedSearch(gossip, given, options.links(), settings, progress);
+        SeedSearch.Found found = search.run();
         isFirst = found.member().isEmpty();
         var seeds = new ArrayList<>(gossip.seeds());
         found.member().filter(member -> !seeds.contains(member)).ifPresent(member -> seeds.add(0, member));
@@ -168,12 +176,15 @@ final class GossipCluster implements Cluster {
     }
 
     @Override
-    public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws InterruptedException {
+    public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException {
         if (!isFirst && node.config().gossip() != null) {
             new PeerSync(node, settings, progress).awaitClusterState();
         }
         if (settings.isGuest()) {
             return existingNetwork(node);
+        }
+        if (search != null) {
+            search.checkAdvertised(node.paths().reachability());
         }
         return settings.network().name().orElseGet(() -> {
             List<String> known = names(node);

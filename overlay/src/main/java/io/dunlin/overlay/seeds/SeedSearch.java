@@ -5,6 +5,7 @@ import io.dunlin.gossip.links.HostLookup;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.node.LinkOptions;
+import io.dunlin.node.Reachability;
 import io.dunlin.overlay.seeds.MemberQuery.Answer;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -51,6 +52,8 @@ public final class SeedSearch {
 
     /** Why the last attempt has failed. */
     private String obstacle = "";
+    /** The address at which a seed has responded, if no member advertises it. */
+    private @Nullable InetAddress unadvertisedSeed;
 
     /**
      * Where the node starts.
@@ -112,6 +115,29 @@ public final class SeedSearch {
         }
         progress.advance();
         return found.get();
+    }
+
+    /**
+     * Refuses a seed that nobody can dial, because the seeds run behind mapped ports and advertise their inner addresses.
+     * Such a cluster would work only until its first member exits, although it was given several seeds.
+     *
+     * @param reachability that of the node, after it has joined
+     */
+    public void checkAdvertised(Reachability reachability) throws JoinRefusedException {
+        InetSocketAddress observed = reachability.observedAddress();
+        if (unadvertisedSeed == null
+                || observed == null
+                || reachability.state() != Reachability.State.OUTBOUND_ONLY
+                || observed.getAddress().equals(unadvertisedSeed)) {
+            return;
+        }
+        for (HostPort seed : config.seeds()) {
+            if (resolve(seed).stream().anyMatch(target -> observed.getAddress().equals(target.address()) && !isAdvertised(target))) {
+                throw new JoinRefusedException("this JVM is seen at the address of the seed " + seed
+                        + ", but other members cannot dial it: behind mapped ports, set advertise to the host's"
+                        + " address on every JVM, here to " + observed.getAddress().getHostAddress());
+            }
+        }
     }
 
     private Optional<Found> attempt() throws IOException, InterruptedException {
@@ -276,6 +302,9 @@ public final class SeedSearch {
                         "the name \"" + config.name() + "\" is in use by the node at " + HostPort.text(member.address())
                                 + ": stop that node, or choose another name (replicas can share a name through the option service)");
             }
+        }
+        if (members.all().stream().noneMatch(member -> member.address().equals(members.seed()))) {
+            unadvertisedSeed = members.seed().getAddress();
         }
         return Optional.of(new Found(members.source(), Optional.of(HostPort.parse(HostPort.text(members.seed()), 0))));
     }

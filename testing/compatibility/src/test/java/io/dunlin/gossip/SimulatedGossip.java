@@ -20,7 +20,7 @@ public final class SimulatedGossip {
 
     public SimulatedGossip(String name, Clock clock, Transport transport, RandomGenerator random) {
         Profile lan = Profile.lan();
-        var profile = new Profile(lan.probeInterval(), lan.probeTimeout(), lan.indirectChecks(), lan.suspicionMult(), lan.suspicionMaxTimeoutMult(), lan.awarenessMax(),
+        var profile = new Profile(lan.probeInterval(), lan.probeTimeout(), lan.indirectChecks(), lan.suspicionMult(), 2, lan.awarenessMax(),
                 Duration.ofMillis(100), lan.gossipNodes(), lan.gossipToTheDead(), Duration.ofSeconds(6), lan.streamTimeout(), lan.retransmitMult());
         GossipConfig config = GossipConfig.named(name).profile(profile).tables(TableLimits.DEFAULT);
         var unused = new SecureRandom(); // Nothing is encrypted.
