@@ -30,7 +30,10 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     @Override
     public List<Problem> get() {
         if (member.isRemoved() || member.isClone()) {
-            return List.of(new Problem(Problem.FATAL, SELF, member.problem())); // All else follows from this.
+            // All else follows from this. Monitors that were written for 0.4.0 look for the second kind.
+            return List.of(
+                    new Problem(Problem.FATAL, SELF, member.problem()),
+                    new Problem(Problem.MANAGER, SELF, "the managers do not accept it"));
         }
         var problems = new ArrayList<Problem>();
         String problem = member.problem();
