@@ -47,7 +47,13 @@ final class Rejoin implements Observer {
     private final Map<String, Failed> failed = new LinkedHashMap<>();
     private final Seeds seeds;
 
-    Rejoin(Profile profile, Clock clock, RandomGenerator random, MemberTable table, PushPuller pushPuller, Seeds seeds) {
+    Rejoin(
+            Profile profile,
+            Clock clock,
+            RandomGenerator random,
+            MemberTable table,
+            PushPuller pushPuller,
+            Seeds seeds) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;

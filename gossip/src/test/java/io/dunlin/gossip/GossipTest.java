@@ -115,7 +115,10 @@ class GossipTest {
                 .get(10, TimeUnit.SECONDS);
 
         assertThat(joined.answered()).isEqualTo(1);
-        assertThat(joined.errors()).singleElement().asString().startsWith(goneAddress + ": cannot connect: Connection refused");
+        assertThat(joined.errors())
+                .singleElement()
+                .asString()
+                .startsWith(goneAddress + ": cannot connect: Connection refused");
     }
 
     @Test

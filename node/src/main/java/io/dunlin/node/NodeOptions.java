@@ -24,7 +24,8 @@ public final class NodeOptions {
             PortPolicy.AUTO,
             RelayOptions.DEFAULT,
             LinkOptions.DEFAULT,
-            null, false);
+            null,
+            false);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -47,7 +48,8 @@ public final class NodeOptions {
             PortPolicy ports,
             RelayOptions relay,
             LinkOptions links,
-            @Nullable Path policyFile, boolean isSelfAssigning) {
+            @Nullable Path policyFile,
+            boolean isSelfAssigning) {
         this.isSelfAssigning = isSelfAssigning;
         this.policyFile = policyFile;
         this.ports = ports;
@@ -64,7 +66,8 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+        return new NodeOptions(
+                advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -85,7 +88,8 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+        return new NodeOptions(
+                advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /**
@@ -106,7 +110,15 @@ public final class NodeOptions {
      */
     public NodeOptions bufferLimit(long bytes) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports, relay, links, policyFile, isSelfAssigning);
+                advertise,
+                gateway,
+                drainTimeout,
+                new BufferBudget(bytes).limit(),
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning);
     }
 
     /**
@@ -133,7 +145,8 @@ public final class NodeOptions {
                 Objects.requireNonNull(policy),
                 relay,
                 links,
-                policyFile, isSelfAssigning);
+                policyFile,
+                isSelfAssigning);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -151,7 +164,8 @@ public final class NodeOptions {
                 ports,
                 Objects.requireNonNull(limits),
                 links,
-                policyFile, isSelfAssigning);
+                policyFile,
+                isSelfAssigning);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -169,7 +183,8 @@ public final class NodeOptions {
                 ports,
                 relay,
                 Objects.requireNonNull(settings),
-                policyFile, isSelfAssigning);
+                policyFile,
+                isSelfAssigning);
     }
 
     /** Returns the settings for TCP links. */
@@ -188,7 +203,15 @@ public final class NodeOptions {
      */
     public NodeOptions policyFile(Path file) {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, Objects.requireNonNull(file), isSelfAssigning);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                Objects.requireNonNull(file),
+                isSelfAssigning);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
@@ -211,7 +234,8 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+        return new NodeOptions(
+                parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     /**
@@ -263,7 +287,8 @@ public final class NodeOptions {
                 && gateway.equals(that.gateway)
                 && drainTimeout.equals(that.drainTimeout)
                 && bufferLimit == that.bufferLimit
-                && ports == that.ports && isSelfAssigning == that.isSelfAssigning
+                && ports == that.ports
+                && isSelfAssigning == that.isSelfAssigning
                 && relay.equals(that.relay)
                 && links.equals(that.links)
                 && Objects.equals(policyFile, that.policyFile);
@@ -271,7 +296,8 @@ public final class NodeOptions {
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+        return Objects.hash(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
     }
 
     @Override
@@ -281,6 +307,7 @@ public final class NodeOptions {
                 + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
                 + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
                 + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
-                + (policyFile == null ? "" : ", policy file " + policyFile) + (isSelfAssigning ? ", self-assigning" : "");
+                + (policyFile == null ? "" : ", policy file " + policyFile)
+                + (isSelfAssigning ? ", self-assigning" : "");
     }
 }

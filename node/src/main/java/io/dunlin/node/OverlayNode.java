@@ -99,7 +99,14 @@ public final class OverlayNode implements AutoCloseable {
             throws IOException {
         this.options = options;
         this.node = new NodeAssembly(
-                config, options, managers, platform, nanoClock, options.newBufferBudget(), Caller::new, report::problems);
+                config,
+                options,
+                managers,
+                platform,
+                nanoClock,
+                options.newBufferBudget(),
+                Caller::new,
+                report::problems);
         this.flows = new NodeFlows(node.flows, node.dataPaths);
         node.problemSources.forEach(report::include);
     }

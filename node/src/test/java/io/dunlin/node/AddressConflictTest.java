@@ -1,36 +1,36 @@
 package io.dunlin.node;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.net.ConnectException;
-import java.time.Duration;
-import io.dunlin.gossip.GossipConfig;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import io.dunlin.node.platform.MemoryPlatform;
-import java.net.NoRouteToHostException;
-import java.util.Optional;
-import java.net.ServerSocket;
-import java.util.Set;
-import java.net.Socket;
-import java.net.SocketException;
-import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.TcpFailure;
-import io.dunlin.tcp.TcpStack;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import java.util.function.UnaryOperator;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpFailure;
+import io.dunlin.tcp.TcpStack;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Lets self-assigning nodes choose the same addresses while they are apart, and then lets them meet. */
 @Timeout(120)
@@ -39,7 +39,8 @@ class AddressConflictTest {
     private static final int PORT = 80;
 
     private final Set<InetAddress> cutOff = ConcurrentHashMap.newKeySet();
-    private final MemoryPlatform platform = new MemoryPlatform((from, to) -> from.equals(to) || !cutOff.contains(from) && !cutOff.contains(to));
+    private final MemoryPlatform platform =
+            new MemoryPlatform((from, to) -> from.equals(to) || !cutOff.contains(from) && !cutOff.contains(to));
     private final List<OverlayNode> nodes = new ArrayList<>();
 
     @AfterEach
@@ -59,7 +60,8 @@ class AddressConflictTest {
         second.policies().set("db", AccessPolicy.allowFrom("api"));
         IpAddress contested = address(api);
         try (ServerSocket wildcard = db.serverSocketFactory().createServerSocket(PORT);
-                ServerSocket bound = db.serverSocketFactory().createServerSocket(PORT + 1, 1, contested.toInetAddress());
+                ServerSocket bound =
+                        db.serverSocketFactory().createServerSocket(PORT + 1, 1, contested.toInetAddress());
                 Socket before = connect(db, db);
                 Socket _ = wildcard.accept();
                 var datagrams = db.datagramSocket(PORT)) {
@@ -72,10 +74,15 @@ class AddressConflictTest {
             for (ServerSocket listener : List.of(wildcard, bound)) {
                 try (Socket _ = api.socketFactory().createSocket(db.spec().name(), listener.getLocalPort());
                         Socket accepted = listener.accept()) {
-                    assertThat(second.caller(accepted.getRemoteSocketAddress())).map(Caller::endpoint).contains("api1");
+                    assertThat(second.caller(accepted.getRemoteSocketAddress()))
+                            .map(Caller::endpoint)
+                            .contains("api1");
                 }
             }
-            api.datagramSocket(0).send(new byte[] {42}, InetSocketAddress.createUnresolved(db.spec().name(), PORT));
+            api.datagramSocket(0)
+                    .send(
+                            new byte[] {42},
+                            InetSocketAddress.createUnresolved(db.spec().name(), PORT));
             assertThat(datagrams.receive(Duration.ofMinutes(1)).toBytes()).containsExactly(42);
             assertThatThrownBy(() -> connect(other, db)).isInstanceOf(ConnectException.class);
             assertThat(fatal(nodes.get(1))).isEmpty();
@@ -86,13 +93,16 @@ class AddressConflictTest {
     void anAddressThatANameHasLostIsNotDialedUnderThatName() throws Exception {
         OverlayNetwork first = start(false);
         OverlayNetwork second = start(false);
-        Endpoint client = first.attach(EndpointSpec.named("client").address("10.7.0.2").sockets());
-        Endpoint web = second.attach(EndpointSpec.named("web").address("10.7.0.3").sockets());
+        Endpoint client =
+                first.attach(EndpointSpec.named("client").address("10.7.0.2").sockets());
+        Endpoint web =
+                second.attach(EndpointSpec.named("web").address("10.7.0.3").sockets());
         awaitRoute(first, web);
         InetAddress cached = client.socketHost().resolve("web.net");
         web.close();
         await(() -> first.peers().count() == 0);
-        TcpConnection pending = client.socketHost().tcpSockets().connect(new InetSocketAddress(cached, PORT), null, () -> {});
+        TcpConnection pending =
+                client.socketHost().tcpSockets().connect(new InetSocketAddress(cached, PORT), null, () -> {});
 
         Endpoint db = second.attach(EndpointSpec.named("db").address("10.7.0.3").sockets());
         try (ServerSocket _ = db.serverSocketFactory().createServerSocket(PORT)) {
@@ -112,8 +122,10 @@ class AddressConflictTest {
     void aConnectionEndsBeforeItsAddressMeansAnotherCaller() throws Exception {
         OverlayNetwork first = start(false);
         OverlayNetwork second = start(false);
-        Endpoint server = first.attach(EndpointSpec.named("server").address("10.7.0.2").sockets());
-        Endpoint guest = second.attach(EndpointSpec.named("guest").address("10.7.0.3").sockets());
+        Endpoint server =
+                first.attach(EndpointSpec.named("server").address("10.7.0.2").sockets());
+        Endpoint guest =
+                second.attach(EndpointSpec.named("guest").address("10.7.0.3").sockets());
         awaitRoute(first, guest);
         awaitRoute(second, server);
         try (ServerSocket listener = server.serverSocketFactory().createServerSocket(PORT);
@@ -123,7 +135,8 @@ class AddressConflictTest {
 
             List<TcpConnection> remaining = server.socketHost().withTcp(TcpStack::connections);
             assertThat(remaining).isEmpty();
-            assertThat(first.services().zone().orElseThrow().addressesOf("guest")).isEmpty();
+            assertThat(first.services().zone().orElseThrow().addressesOf("guest"))
+                    .isEmpty();
             await(() -> fatal(nodes.get(1)).contains("10.7.0.3 belongs to endpoint admin on node n1"));
             assertThat(fatal(nodes.get(0))).isEmpty();
         }
@@ -142,10 +155,12 @@ class AddressConflictTest {
         }
 
         cutOff.clear();
-        await(() -> first.services().all().size() == 2 && second.services().all().size() == 2);
+        await(() ->
+                first.services().all().size() == 2 && second.services().all().size() == 2);
 
         assertThat(auth.vips()).isEqualTo(contested).isNotEqualTo(audit.vips());
-        assertThat(first.services().status(audit.name()).orElseThrow().spec().vips()).isEqualTo(audit.vips());
+        assertThat(first.services().status(audit.name()).orElseThrow().spec().vips())
+                .isEqualTo(audit.vips());
     }
 
     @Test
@@ -154,14 +169,18 @@ class AddressConflictTest {
         OverlayNetwork second = start(true);
         Endpoint web = first.attach(EndpointSpec.named("web1").sockets());
         OverlayService service = first.service(ServiceSpec.named("web"));
-        Endpoint one = second.attach(EndpointSpec.named("one").address(address(web).toString()).inMemory());
-        Endpoint two = second.attach(EndpointSpec.named("two").address(service.vips().getFirst().toString()).inMemory());
+        Endpoint one = second.attach(
+                EndpointSpec.named("one").address(address(web).toString()).inMemory());
+        Endpoint two = second.attach(EndpointSpec.named("two")
+                .address(service.vips().getFirst().toString())
+                .inMemory());
 
         cutOff.clear();
         awaitRoute(first, one);
         awaitRoute(first, two);
 
-        assertThat(List.of(address(web), service.vips().getFirst(), address(one), address(two))).doesNotHaveDuplicates();
+        assertThat(List.of(address(web), service.vips().getFirst(), address(one), address(two)))
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -171,12 +190,15 @@ class AddressConflictTest {
         for (int i = 0; i < 13; i++) {
             first.attach(EndpointSpec.named("e" + i).inMemory());
         }
-        assertThatThrownBy(() -> first.attach(EndpointSpec.named("extra").sockets())).hasMessageContaining("no free address");
+        assertThatThrownBy(() -> first.attach(EndpointSpec.named("extra").sockets()))
+                .hasMessageContaining("no free address");
 
         cutOff.clear();
-        await(() -> fatal(nodes.get(1)).contains("no free address") && first.peers().count() == 1);
+        await(() ->
+                fatal(nodes.get(1)).contains("no free address") && first.peers().count() == 1);
         assertThat(late.explain("e0:80").cause().orElseThrow()).contains("belongs to endpoint");
-        assertThat(first.endpoints().getFirst().explain("late:80").cause().orElseThrow()).contains("endpoint late has lost its address");
+        assertThat(first.endpoints().getFirst().explain("late:80").cause().orElseThrow())
+                .contains("endpoint late has lost its address");
 
         first.endpoints().getLast().close();
         awaitRoute(first, late);
@@ -215,12 +237,16 @@ class AddressConflictTest {
     void aFailedProgramIsAProblemOnlyIfItLeavesAServiceWithoutBackends() throws Exception {
         OverlayNetwork first = start(false);
         first.service(ServiceSpec.named("web"));
-        Endpoint successor = start(false).attach(EndpointSpec.named("web2").service("web").sockets());
-        awaitRoute(first, start(false).attach(EndpointSpec.named("web3").service("web").sockets()));
+        Endpoint successor =
+                start(false).attach(EndpointSpec.named("web2").service("web").sockets());
+        awaitRoute(
+                first,
+                start(false).attach(EndpointSpec.named("web3").service("web").sockets()));
         awaitRoute(first, successor);
 
         cutOff.add(nodes.get(2).dataPath().toInetAddress());
-        await(() -> first.peers().all().stream().anyMatch(PeerEndpoint::isHeld) && nodes.get(0).health().problems().isEmpty());
+        await(() -> first.peers().all().stream().anyMatch(PeerEndpoint::isHeld)
+                && nodes.get(0).health().problems().isEmpty());
         await(() -> nodes.get(2).health().problems().toString().contains("down"));
         assertThat(fatal(nodes.get(2))).isEmpty();
 
@@ -230,19 +256,24 @@ class AddressConflictTest {
 
     @Test
     void anOutsideNameWithinTheSubnetIsReported() throws Exception {
-        Endpoint client = start(false).attach(EndpointSpec.named("client").address("10.7.0.2").sockets());
+        Endpoint client = start(false)
+                .attach(EndpointSpec.named("client").address("10.7.0.2").sockets());
         InetAddress outside = InetAddress.getByAddress("db.corp.example", new byte[] {10, 7, 0, 9});
 
         try (Socket socket = client.socketFactory().createSocket()) {
-            assertThatThrownBy(() -> socket.connect(new InetSocketAddress(outside, PORT), 1)).hasMessageContainingAll("db.corp.example", "overlaps", SUBNET);
+            assertThatThrownBy(() -> socket.connect(new InetSocketAddress(outside, PORT), 1))
+                    .hasMessageContainingAll("db.corp.example", "overlaps", SUBNET);
         }
-        assertThat(nodes.getFirst().health().problems()).anyMatch(problem -> problem.detail().contains("db.corp.example"));
+        assertThat(nodes.getFirst().health().problems())
+                .anyMatch(problem -> problem.detail().contains("db.corp.example"));
     }
 
     /** Tries names until the node derives the given address from one. */
-    private static Endpoint attachAt(OverlayNetwork network, IpAddress wanted, UnaryOperator<EndpointSpec> change) throws IOException {
+    private static Endpoint attachAt(OverlayNetwork network, IpAddress wanted, UnaryOperator<EndpointSpec> change)
+            throws IOException {
         for (int i = 0; ; i++) {
-            Endpoint endpoint = network.attach(change.apply(EndpointSpec.named("rival" + i)).sockets());
+            Endpoint endpoint =
+                    network.attach(change.apply(EndpointSpec.named("rival" + i)).sockets());
             if (address(endpoint).equals(wanted)) {
                 return endpoint;
             }
@@ -259,11 +290,18 @@ class AddressConflictTest {
     }
 
     private static void awaitRoute(OverlayNetwork from, Endpoint to) {
-        await(() -> from.services().zone().orElseThrow().addressesOf(to.spec().name()).equals(Optional.of(to.spec().addresses())));
+        await(() -> from.services()
+                .zone()
+                .orElseThrow()
+                .addressesOf(to.spec().name())
+                .equals(Optional.of(to.spec().addresses())));
     }
 
     private static String fatal(OverlayNode node) {
-        return node.health().problems().stream().filter(problem -> problem.kind().equals(Problem.FATAL)).map(Problem::detail).collect(Collectors.joining());
+        return node.health().problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.FATAL))
+                .map(Problem::detail)
+                .collect(Collectors.joining());
     }
 
     private OverlayNetwork start(boolean isCutOff) throws IOException {
@@ -277,9 +315,25 @@ class AddressConflictTest {
             cutOff.add(IpAddress.parse(host).toInetAddress());
         }
         Duration brief = Duration.ofMillis(300);
-        var profile = new Profile(brief, brief.dividedBy(2), 3, 6, 1, 8, Duration.ofMillis(20), 3, Duration.ofSeconds(30), brief, brief, 4);
-        GossipConfig gossip = GossipConfig.named(name).listen(host).profile(profile).encrypted(KeyRing.of(new byte[32]));
-        NodeConfig config = NodeConfig.named(name).dataPath(host).workers(1).pools(PoolsConfig.DEFAULT.patience(brief))
+        var profile = new Profile(
+                brief,
+                brief.dividedBy(2),
+                3,
+                6,
+                1,
+                8,
+                Duration.ofMillis(20),
+                3,
+                Duration.ofSeconds(30),
+                brief,
+                brief,
+                4);
+        GossipConfig gossip =
+                GossipConfig.named(name).listen(host).profile(profile).encrypted(KeyRing.of(new byte[32]));
+        NodeConfig config = NodeConfig.named(name)
+                .dataPath(host)
+                .workers(1)
+                .pools(PoolsConfig.DEFAULT.patience(brief))
                 .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1"));
         nodes.add(new OverlayNode(config, options, null, platform, System::nanoTime));
         return nodes.getLast().network(NetworkSpec.named("net").subnet(subnet).encrypted());

@@ -1,19 +1,19 @@
 package io.dunlin.overlay;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.Problem;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.attach.Member;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.Problem;
-import io.dunlin.node.background.RestartingLoop;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import io.dunlin.overlay.attach.Member;
-import io.dunlin.node.Endpoint;
+import java.util.function.Consumer;
 
 /** Derives an overlay's health from its node, and reports changes to listeners. Thread-safe. */
 final class HealthMonitor {
@@ -34,10 +34,14 @@ final class HealthMonitor {
         Endpoint endpoint = attached.endpoint();
         InetAddress address = endpoint.spec().addresses().getFirst().toInetAddress();
         if (isClosed()) {
-            var closed = new Problem(Problem.FATAL, "endpoint " + endpoint.spec().name(), "it is closed");
+            var closed =
+                    new Problem(Problem.FATAL, "endpoint " + endpoint.spec().name(), "it is closed");
             return new OverlayHealth(List.of(closed), false, address);
         }
-        return new OverlayHealth(attached.node().health().problems(), service.map(this::isBackendOf).orElse(true), address);
+        return new OverlayHealth(
+                attached.node().health().problems(),
+                service.map(this::isBackendOf).orElse(true),
+                address);
     }
 
     private boolean isClosed() {
@@ -73,7 +77,9 @@ final class HealthMonitor {
                 }
             } while (!isLast && !stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
-            LOG.warn("node {}: a health listener gets no more calls, because its thread was interrupted", attached.node().name());
+            LOG.warn(
+                    "node {}: a health listener gets no more calls, because its thread was interrupted",
+                    attached.node().name());
         }
     }
 

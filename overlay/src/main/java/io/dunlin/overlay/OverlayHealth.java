@@ -1,10 +1,11 @@
 package io.dunlin.overlay;
 
-import java.util.stream.Collectors;
+import io.dunlin.node.Problem;
 import java.net.InetAddress;
 import java.util.List;
-import io.dunlin.node.Problem;
 import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
  * The health of an {@link Overlay} at one moment. The failure of another member affects neither its liveness nor its
  * readiness, so one failure cannot restart a whole cluster. Immutable.
@@ -42,16 +43,22 @@ public final class OverlayHealth {
 
     /** Ignores the details of problems, which may contain counts and durations. */
     boolean differsFrom(OverlayHealth other) {
-        return isServing != other.isServing || !address.equals(other.address) || !subjects().equals(other.subjects());
+        return isServing != other.isServing
+                || !address.equals(other.address)
+                || !subjects().equals(other.subjects());
     }
 
     private Set<List<String>> subjects() {
-        return problems.stream().map(problem -> List.of(problem.kind(), problem.subject())).collect(Collectors.toSet());
+        return problems.stream()
+                .map(problem -> List.of(problem.kind(), problem.subject()))
+                .collect(Collectors.toSet());
     }
 
     @Override
     public String toString() {
         return (isReady() ? "ready" : isLive() ? "not ready" : "not live") + " at " + address.getHostAddress()
-                + problems.stream().map(each -> "; " + each.subject() + ": " + each.detail()).collect(Collectors.joining());
+                + problems.stream()
+                        .map(each -> "; " + each.subject() + ": " + each.detail())
+                        .collect(Collectors.joining());
     }
 }

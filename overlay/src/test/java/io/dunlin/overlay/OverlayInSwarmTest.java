@@ -91,7 +91,8 @@ class OverlayInSwarmTest {
 
     @Test
     void aNodeWithATokenAdvertisesTheGivenAddress() throws IOException {
-        try (Overlay app = program("app", 3).advertise("127.0.121.4").token(scopedToken()).start()) {
+        try (Overlay app =
+                program("app", 3).advertise("127.0.121.4").token(scopedToken()).start()) {
             assertThat(app.joinAddress()).startsWith("127.0.121.4:");
         }
     }

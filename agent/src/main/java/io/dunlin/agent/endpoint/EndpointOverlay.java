@@ -83,7 +83,11 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
 
     @Override
     public List<Address> addresses() {
-        return endpoint.spec().addresses().stream().map(each -> new Address(each.toInetAddress(), network.spec().subnetOf(each).orElseThrow().prefix())).toList();
+        return endpoint.spec().addresses().stream()
+                .map(each -> new Address(
+                        each.toInetAddress(),
+                        network.spec().subnetOf(each).orElseThrow().prefix()))
+                .toList();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.dunlin.agent.node;
 
-import java.util.function.Supplier;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.ControlSocket;
@@ -35,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Serves the daemon's control API for the JVM's node, without the commands that would take the endpoint away from the

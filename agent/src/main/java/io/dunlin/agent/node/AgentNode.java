@@ -1,7 +1,5 @@
 package io.dunlin.agent.node;
 
-import io.dunlin.overlay.join.DefaultPools;
-import io.dunlin.node.Problem;
 import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.endpoint.EndpointOverlay;
 import io.dunlin.agent.firewall.EndpointFirewall;
@@ -21,6 +19,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -31,6 +30,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import io.dunlin.overlay.input.JoinTokenText;
 import io.dunlin.overlay.input.KeyFile;
+import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.seeds.HostRoutes;
 import io.dunlin.overlay.settings.ConfiguredNode;
@@ -230,12 +230,15 @@ public final class AgentNode {
     private static void reportHiddenNameServers(OverlayNode node, NetworkSpec network) throws IOException {
         for (IpAddress server : DefaultPools.nameServers()) {
             // The first address is the network's own name server, which the host uses if it is a workload itself.
-            network.subnetOf(server).filter(subnet -> !subnet.address(1).equals(server)).ifPresent(subnet -> {
-                String detail = "subnet " + subnet + " overlaps the host's name server " + server
-                        + ", so DNS clients that are written in Java cannot reach it: create the network with another subnet";
-                Console.warn(detail);
-                node.health().include(() -> List.of(new Problem(Problem.ERROR, "name server " + server, detail)));
-            });
+            network.subnetOf(server)
+                    .filter(subnet -> !subnet.address(1).equals(server))
+                    .ifPresent(subnet -> {
+                        String detail = "subnet " + subnet + " overlaps the host's name server " + server
+                                + ", so DNS clients that are written in Java cannot reach it: create the network with another subnet";
+                        Console.warn(detail);
+                        node.health()
+                                .include(() -> List.of(new Problem(Problem.ERROR, "name server " + server, detail)));
+                    });
         }
     }
 
@@ -248,7 +251,9 @@ public final class AgentNode {
                         parts.membership(),
                         parts.swarm().map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
                         parts.network().spec().name(),
-                        () -> Optional.ofNullable(wanted.spec().service()).map(parts.endpoint().spec()::service).orElse(parts.endpoint().spec()),
+                        () -> Optional.ofNullable(wanted.spec().service())
+                                .map(parts.endpoint().spec()::service)
+                                .orElse(parts.endpoint().spec()),
                         wanted.labels(),
                         modules)
                 .open(plan);

@@ -1,6 +1,5 @@
 package io.dunlin.agent.patch;
 
-import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.agent.patch.bytecode.Hook;
@@ -13,6 +12,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,27 +77,41 @@ final class InterfacePatches implements PatchGroup {
         boolean hasMulticast = overlay.sockets().udpSockets().hasMulticast();
         boolean hidesHost = hasMulticast || overlay.hostPolicy().isPrivate();
         // Like the JDK's interfaces, each instance is a snapshot, because the endpoint's addresses can change.
-        Supplier<NetworkInterface> added = () -> requireNonNull(factory).create(NAME, INDEX, visibleAddresses(overlay), hasMulticast);
+        Supplier<NetworkInterface> added =
+                () -> requireNonNull(factory).create(NAME, INDEX, visibleAddresses(overlay), hasMulticast);
         return Map.ofEntries(
                 Map.entry(
                         ENUMERATION,
                         values -> Caller.isAgent()
                                 ? null
-                                : Collections.enumeration(
-                                        listing(added.get(), Collections.list((Enumeration<?>) values[0]).stream(), hidesHost)
-                                                .toList())),
-                Map.entry(STREAM, values -> Caller.isAgent() ? null : listing(added.get(), (Stream<?>) values[0], hidesHost)),
+                                : Collections.enumeration(listing(
+                                                added.get(),
+                                                Collections.list((Enumeration<?>) values[0]).stream(),
+                                                hidesHost)
+                                        .toList())),
+                Map.entry(
+                        STREAM,
+                        values -> Caller.isAgent() ? null : listing(added.get(), (Stream<?>) values[0], hidesHost)),
                 Map.entry(BY_NAME, finding(added, List.of(NAME))),
                 Map.entry(BY_INDEX, finding(added, List.of(INDEX))),
                 // MulticastSocket.setInterface needs this in the agent's own sockets, and no underlay has these
                 // addresses.
-                Map.entry(BY_ADDRESS, values -> visibleAddresses(overlay).stream().anyMatch(own -> own.address().equals(values[0])) ? added.get() : null),
+                Map.entry(
+                        BY_ADDRESS,
+                        values -> visibleAddresses(overlay).stream()
+                                        .anyMatch(own -> own.address().equals(values[0]))
+                                ? added.get()
+                                : null),
                 Map.entry(UP, answering(true)),
                 Map.entry(LOOPBACK, answering(false)),
                 Map.entry(POINT_TO_POINT, answering(false)),
                 Map.entry(MULTICAST, answering(hasMulticast)),
                 Map.entry(MTU, answering(overlay.mtu())),
-                Map.entry(HARDWARE_ADDRESS, values -> isOverlay((NetworkInterface) values[0]) ? macOf(overlay.addresses().getFirst().address()) : null));
+                Map.entry(
+                        HARDWARE_ADDRESS,
+                        values -> isOverlay((NetworkInterface) values[0])
+                                ? macOf(overlay.addresses().getFirst().address())
+                                : null));
     }
 
     private static List<Overlay.Address> visibleAddresses(Overlay overlay) {

@@ -74,7 +74,8 @@ class AgentOptionsTest {
 
     @Test
     void advertiseIsTheAddressOfOneHost() {
-        assertThat(AgentOptions.parse("token-file=t", Map.of("DUNLIN_ADVERTISE", "192.0.2.1")).advertise())
+        assertThat(AgentOptions.parse("token-file=t", Map.of("DUNLIN_ADVERTISE", "192.0.2.1"))
+                        .advertise())
                 .contains("192.0.2.1");
         for (String wrong : List.of("host1", "0.0.0.0", "192.0.2.1:7946", "192.0.2.1,config=node.yaml")) {
             assertThatThrownBy(() -> AgentOptions.parse("advertise=" + wrong, Map.of()))

@@ -1,9 +1,9 @@
 package io.dunlin.node.assembly;
 
-import io.dunlin.node.network.AttachedNetwork;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
+import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.network.NodeNetworks;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.runtime.ShutdownSequence;

@@ -1,10 +1,5 @@
 package io.dunlin.node.assembly;
 
-import io.dunlin.node.state.services.AddressConflicts;
-import io.dunlin.node.diagnosis.AddressProblems;
-import io.dunlin.node.network.sockets.DialedNames;
-import io.dunlin.node.network.endpoints.SelfAssignment;
-import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -18,6 +13,7 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.diagnosis.AddressProblems;
 import io.dunlin.node.diagnosis.FlowReports;
 import io.dunlin.node.diagnosis.NodeExplainAdapter;
 import io.dunlin.node.diagnosis.NodeProblems;
@@ -41,11 +37,13 @@ import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
 import io.dunlin.node.network.services.ServicePolicies;
+import io.dunlin.node.network.sockets.DialedNames;
 import io.dunlin.node.network.sockets.NetworkSockets;
 import io.dunlin.node.network.sockets.NodeSockets;
 import io.dunlin.node.packet.NodeEncryption;
@@ -75,6 +73,7 @@ import io.dunlin.node.state.identity.IdentityTable;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
 import io.dunlin.node.state.queries.PeerQueries;
+import io.dunlin.node.state.services.AddressConflicts;
 import io.dunlin.node.state.services.HealthChecks;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.node.state.services.PolicyStore;
@@ -87,6 +86,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -164,7 +164,8 @@ public final class NodeAssembly {
             Platform platform,
             LongSupplier nanoClock,
             BufferBudget bufferBudget,
-            CallerFactory callers, Supplier<List<Problem>> healthReport)
+            CallerFactory callers,
+            Supplier<List<Problem>> healthReport)
             throws IOException {
         String name = config.name();
         this.env = environment(config, options, platform, nanoClock);
@@ -264,12 +265,19 @@ public final class NodeAssembly {
                     peerStatuses,
                     pathStatuses,
                     queries,
-                    dataPaths, encryption, healthReport);
+                    dataPaths,
+                    encryption,
+                    healthReport);
             queries.handle(PeerQueries.Topic.EXPLAIN, explainer.responder());
             var problems = new NodeProblems(
                     env, membership, networks, peerStatuses, pathStatuses, encryption, bufferBudget, dataPaths.port());
             this.problemSources = List.of(
-                    membership::joinProblems, problems, traversal::problems, multicast::problems, this::storeProblems, new AddressProblems(lock, membership, networks));
+                    membership::joinProblems,
+                    problems,
+                    traversal::problems,
+                    multicast::problems,
+                    this::storeProblems,
+                    new AddressProblems(lock, membership, networks));
 
             // The cluster starts last, because its threads use all other parts.
             var updates = new GossipUpdates(
@@ -329,7 +337,8 @@ public final class NodeAssembly {
         synchronized (lock) {
             var state =
                     new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
-            var conflicts = new AddressConflicts(services.holders(), services.definitions(), state.vni(), spec.subnets(), state.addresses());
+            var conflicts = new AddressConflicts(
+                    services.holders(), services.definitions(), state.vni(), spec.subnets(), state.addresses());
             var assignment = new SelfAssignment(env.name(), lock, membership, state, conflicts);
             var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
@@ -365,7 +374,17 @@ public final class NodeAssembly {
             var ports =
                     new PublishedPorts(env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
             return new AttachedNetwork(
-                    state, endpoints, reservations, remotes, catalog, own, backends, policies, ports, dialed, new FacadeSlot());
+                    state,
+                    endpoints,
+                    reservations,
+                    remotes,
+                    catalog,
+                    own,
+                    backends,
+                    policies,
+                    ports,
+                    dialed,
+                    new FacadeSlot());
         }
     }
 
@@ -373,7 +392,8 @@ public final class NodeAssembly {
     private void handOver(Vni vni, Set<IpAddress> addresses) {
         synchronized (lock) {
             routes.suspend(vni, addresses);
-            networks.find(vni.value()).ifPresent(network -> sockets.onReassigned(network.state().endpoints(), addresses));
+            networks.find(vni.value())
+                    .ifPresent(network -> sockets.onReassigned(network.state().endpoints(), addresses));
         }
     }
 

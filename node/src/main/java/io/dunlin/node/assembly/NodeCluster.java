@@ -1,6 +1,5 @@
 package io.dunlin.node.assembly;
 
-import io.dunlin.node.NodeOptions;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -9,6 +8,7 @@ import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.managers.CheckedGossip;
@@ -196,8 +196,14 @@ final class NodeCluster {
             membership.setAddresses(managers.addresses(env.dataPath(), others, env.nanoClock()));
             return;
         }
-        GossipedAddresses started =
-                GossipedAddresses.start(config, options.isSelfAssigning(), env.dataPath(), others, env.nanoClock(), env.wallClock(), env.errors());
+        GossipedAddresses started = GossipedAddresses.start(
+                config,
+                options.isSelfAssigning(),
+                env.dataPath(),
+                others,
+                env.nanoClock(),
+                env.wallClock(),
+                env.errors());
         shutdown.add(Component.ADDRESSES, started::stop);
         membership.setAddresses(started);
         addresses = started;

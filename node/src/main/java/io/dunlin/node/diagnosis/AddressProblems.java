@@ -1,20 +1,21 @@
 package io.dunlin.node.diagnosis;
 
-import java.util.ArrayList;
+import io.dunlin.node.Problem;
 import io.dunlin.node.network.AttachedNetwork;
-import io.dunlin.node.state.records.EndpointRecord;
-import java.util.List;
+import io.dunlin.node.network.NodeNetworks;
+import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import io.dunlin.node.network.NodeNetworks;
-import io.dunlin.node.Problem;
-import io.dunlin.node.network.endpoints.SelfAssignment;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
-import io.dunlin.node.network.endpoints.Attachment;
 
 /** Reports the conflicts over addresses and subnets that this node cannot resolve by itself. */
-public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetworks networks) implements Supplier<List<Problem>> {
+public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetworks networks)
+        implements Supplier<List<Problem>> {
     @Override
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
@@ -30,18 +31,24 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
         for (Attachment endpoint : network.state().endpoints()) {
             EndpointRecord record = endpoint.record();
             String remedy = record.isMovable() ? ", and " + assignment.full() : ": give one of them another address";
-            assignment.lossOf(endpoint).ifPresent(loss -> problems.add(new Problem(
-                    record.hasUserSpaceTcp() ? Problem.FATAL : Problem.ERROR,
-                    "endpoint " + name + "/" + endpoint.name(),
-                    "its address " + loss + remedy)));
+            assignment
+                    .lossOf(endpoint)
+                    .ifPresent(loss -> problems.add(new Problem(
+                            record.hasUserSpaceTcp() ? Problem.FATAL : Problem.ERROR,
+                            "endpoint " + name + "/" + endpoint.name(),
+                            "its address " + loss + remedy)));
         }
         for (ServiceRecord service : network.services().records()) {
-            assignment.lossOf(service).ifPresent(loss -> problems.add(new Problem(
-                    Problem.SERVICE,
-                    "service " + name + "/" + service.spec().name(),
-                    "its virtual IP " + loss + ": create the service again with a free address")));
+            assignment
+                    .lossOf(service)
+                    .ifPresent(loss -> problems.add(new Problem(
+                            Problem.SERVICE,
+                            "service " + name + "/" + service.spec().name(),
+                            "its virtual IP " + loss + ": create the service again with a free address")));
         }
-        membership.addresses().supersession(name)
+        membership
+                .addresses()
+                .supersession(name)
                 .ifPresent(detail -> problems.add(new Problem(Problem.FATAL, "network " + name, detail)));
         problems.addAll(network.dialed().problems());
     }

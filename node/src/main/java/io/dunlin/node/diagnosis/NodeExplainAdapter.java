@@ -1,6 +1,5 @@
 package io.dunlin.node.diagnosis;
 
-import io.dunlin.node.Problem;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
@@ -11,6 +10,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Problem;
 import io.dunlin.node.diagnosis.explain.EspCounts;
 import io.dunlin.node.diagnosis.explain.Explainer;
 import io.dunlin.node.diagnosis.explain.LocalEndpoint;
@@ -73,7 +73,8 @@ public record NodeExplainAdapter(
         PathStatuses paths,
         PeerQueries queries,
         DataPaths dataPaths,
-        NodeEncryption encryption, Supplier<List<Problem>> health)
+        NodeEncryption encryption,
+        Supplier<List<Problem>> health)
         implements NodeView {
     private static final List<DropReason> KEY_DROPS = List.of(
             DropReason.NO_SECURITY_ASSOCIATION,
@@ -101,20 +102,29 @@ public record NodeExplainAdapter(
 
     @Override
     public Optional<Problem> fatalProblem() {
-        return health.get().stream().filter(problem -> problem.kind().equals(Problem.FATAL)).findFirst();
+        return health.get().stream()
+                .filter(problem -> problem.kind().equals(Problem.FATAL))
+                .findFirst();
     }
 
     @Override
     public Optional<String> addressLoss(int vni, String name) {
         return attached.find(vni).flatMap(network -> {
             NetworkState state = network.state();
-            return network.reservations().assignment().lossOfService(name)
+            return network.reservations()
+                    .assignment()
+                    .lossOfService(name)
                     .map(loss -> "service " + name + " has lost its virtual IP: " + loss)
                     .or(() -> state.peerEndpoints(name::equalsIgnoreCase).stream()
                             .filter(peer -> !peer.isHeld() && !state.isRoutedTo(peer))
                             .findFirst()
-                            .map(peer -> "endpoint " + name + (state.spec().subnetOf(peer.addresses().getFirst()).isPresent()
-                                    ? " has lost its address to another workload: " : " is in another subnet: ") + peer.addresses()));
+                            .map(peer -> "endpoint " + name
+                                    + (state.spec()
+                                                    .subnetOf(peer.addresses().getFirst())
+                                                    .isPresent()
+                                            ? " has lost its address to another workload: "
+                                            : " is in another subnet: ")
+                                    + peer.addresses()));
         });
     }
 

@@ -1,7 +1,5 @@
 package io.dunlin.node.diagnosis;
 
-import java.util.HashMap;
-import java.util.Set;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.PeerPath;
@@ -22,8 +20,10 @@ import io.dunlin.tcp.BufferBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -84,14 +84,17 @@ public record NodeProblems(
      * effect of such a failure is a problem: a service without a healthy backend, or this node without any peer.
      */
     private Set<String> replaceable(List<PeerStatus> all) {
-        long failed = all.stream().filter(peer -> peer.state() == PeerStatus.State.FAILED).count();
+        long failed = all.stream()
+                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
+                .count();
         if (failed == 0 || failed == all.size()) {
             return Set.of();
         }
         var isProgram = new HashMap<String, Boolean>();
         networks.snapshot().stream()
                 .flatMap(network -> network.state().retainedEndpoints().stream())
-                .forEach(claim -> isProgram.merge(claim.owner(), claim.endpoint().isMovable(), Boolean::logicalAnd));
+                .forEach(
+                        claim -> isProgram.merge(claim.owner(), claim.endpoint().isMovable(), Boolean::logicalAnd));
         isProgram.values().removeIf(each -> !each);
         return isProgram.keySet();
     }
@@ -152,7 +155,8 @@ public record NodeProblems(
                 .toList();
     }
 
-    private static Optional<Problem> ofService(AttachedNetwork network, ServiceStatus service, Set<String> replaceable) {
+    private static Optional<Problem> ofService(
+            AttachedNetwork network, ServiceStatus service, Set<String> replaceable) {
         var readiness = network.catalog().readiness(service.spec().name());
         long unhealthy = service.backends().stream()
                 .filter(backend -> backend.state() == Backend.State.UNHEALTHY && !replaceable.contains(backend.node()))

@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeTraversal implements PathAgent.Node {
     /** The remedy for {@link #lostRelay}. */
-    public static final String RESTORE_RELAY = "start a member that others can dial (behind mapped ports, set advertise),"
-            + " or check this node's outgoing TCP connections";
+    public static final String RESTORE_RELAY =
+            "start a member that others can dial (behind mapped ports, set advertise),"
+                    + " or check this node's outgoing TCP connections";
 
     private static final PrintableLog LOG = PrintableLog.of(NodeTraversal.class);
 

@@ -1,7 +1,5 @@
 package io.dunlin.node.network;
 
-import java.util.Optional;
-import io.dunlin.node.network.endpoints.SelfAssignment;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
@@ -15,6 +13,7 @@ import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.NetworkSockets;
@@ -38,6 +37,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -197,7 +197,7 @@ public final class LocalEndpoints {
                         options.reservation().orElse(""),
                         options.labels(),
                         request.isForSockets() && device instanceof MemoryDevice,
- request.canMove(env.name()) && reservations.assignment().isEnabled());
+                        request.canMove(env.name()) && reservations.assignment().isEnabled());
                 EndpointGroups groups = multicast.groupsOf(network, endpoint, device);
                 var attached = new Attachment(
                         lock,
@@ -227,8 +227,13 @@ public final class LocalEndpoints {
     private void route(Attachment endpoint) {
         EndpointSpec spec = endpoint.spec();
         EndpointRecord record = endpoint.record();
-        network.assign(spec.name(), spec.addresses(), address -> new Route.Local(endpoint.device(), record.macOf(address)));
-        clients.serve(network.vni(), record.services(), spec.addresses(), network.spec().subnets());
+        network.assign(
+                spec.name(), spec.addresses(), address -> new Route.Local(endpoint.device(), record.macOf(address)));
+        clients.serve(
+                network.vni(),
+                record.services(),
+                spec.addresses(),
+                network.spec().subnets());
         List<IpAddress> gateways = network.plan().gatewaysOf(spec);
         names.attached(network.vni(), network.spec(), spec, endpoint.options().isAnsweredAnywhere(), gateways);
         isolated.attached(network, endpoint);
@@ -253,7 +258,8 @@ public final class LocalEndpoints {
     private void moveIfLost(Attachment endpoint) {
         if (endpoint.record().isMovable()) {
             SelfAssignment assignment = reservations.assignment();
-            Optional<List<IpAddress>> free = assignment.lossOf(endpoint).flatMap(loss -> assignment.replace(endpoint.name(), loss));
+            Optional<List<IpAddress>> free =
+                    assignment.lossOf(endpoint).flatMap(loss -> assignment.replace(endpoint.name(), loss));
             if (free.isPresent()) {
                 move(endpoint, free.get());
             }
@@ -266,11 +272,14 @@ public final class LocalEndpoints {
             return;
         }
         String holder = endpoint.options().reservation().orElse(endpoint.name());
-        List<IpAddress> wanted = endpoint.request().canMove(env.name()) ? List.of() : endpoint.spec().addresses();
+        List<IpAddress> wanted = endpoint.request().canMove(env.name())
+                ? List.of()
+                : endpoint.spec().addresses();
         List<IpAddress> allocated = membership.addresses().attach(network.name(), holder, wanted);
         synchronized (lock) {
             try (var _ = lock.change()) {
-                if (endpoint.equals(network.endpoint(endpoint.name())) && !allocated.equals(endpoint.spec().addresses())) {
+                if (endpoint.equals(network.endpoint(endpoint.name()))
+                        && !allocated.equals(endpoint.spec().addresses())) {
                     network.requireUnowned(endpoint.name(), allocated);
                     move(endpoint, allocated);
                 }
@@ -281,7 +290,8 @@ public final class LocalEndpoints {
     @GuardedBy("lock")
     private void move(Attachment endpoint, List<IpAddress> addresses) {
         EndpointSpec before = endpoint.spec();
-        // The sockets come first. They ignore what still arrives at the old addresses, which are about to lose their rules.
+        // The sockets come first. They ignore what still arrives at the old addresses, which are about to lose their
+        // rules.
         sockets.renumber(endpoint, addresses);
         names.detached(network.vni(), network.spec(), before);
         services.detached(env.name(), before.name(), endpoint.record());

@@ -1,16 +1,16 @@
 package io.dunlin.node.packet;
 
-import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.node.state.services.KnownServices;
-import io.dunlin.node.packet.workers.RouteReaders;
-import java.util.Set;
-import io.dunlin.vxlan.wire.Vni;
 import io.dunlin.node.packet.path.StandIns;
+import io.dunlin.node.packet.workers.RouteReaders;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -45,7 +45,9 @@ public final class NodeRoutes {
             AtomicReference<ForwardingTable> table,
             GossipedPeers peers,
             Identities identities,
-KnownServices services, StandIns standIns, RouteReaders workers) {
+            KnownServices services,
+            StandIns standIns,
+            RouteReaders workers) {
         this.table = table;
         this.peers = peers;
         this.identities = identities;
@@ -61,7 +63,9 @@ KnownServices services, StandIns standIns, RouteReaders workers) {
 
     /** Stops all traffic with the gossiped endpoints that have these addresses, until the next {@link #publish}. */
     public void suspend(Vni vni, Set<IpAddress> addresses) {
-        List<IpAddress> gossiped = addresses.stream().filter(address -> peers.isRoutedByGossip(vni, address)).toList();
+        List<IpAddress> gossiped = addresses.stream()
+                .filter(address -> peers.isRoutedByGossip(vni, address))
+                .toList();
         table.setRelease(table.getPlain().with(edit -> gossiped.forEach(address -> edit.removeRoute(vni, address))));
         peers.released(vni, gossiped);
         hasSuspended = true;

@@ -112,7 +112,8 @@ class RejoinTest {
 
             manager.swarm().remove("host2", true);
             await(() -> guest.overlay().health().problems().stream()
-                    .anyMatch(each -> each.kind().equals(Problem.FATAL) && each.detail().contains("an operator")));
+                    .anyMatch(each ->
+                            each.kind().equals(Problem.FATAL) && each.detail().contains("an operator")));
         }
     }
 }

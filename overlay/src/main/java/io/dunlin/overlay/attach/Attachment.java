@@ -1,13 +1,10 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerEndpoint;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.overlay.input.BadInput;
@@ -15,17 +12,11 @@ import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.swarm.assembly.SwarmJoin;
-import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +117,8 @@ final class Attachment implements Closeable {
                 .sockets();
         Optional<PeerEndpoint> holder = holderOf(wanted.addresses());
         if (holder.isPresent()) {
-            throw new IOException("address " + wanted.addresses() + " is in use by " + holder.get().name() + " on node " + holder.get().node());
+            throw new IOException("address " + wanted.addresses() + " is in use by "
+                    + holder.get().name() + " on node " + holder.get().node());
         }
         return network.attach(spec, options);
     }

@@ -1,6 +1,5 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.node.Problem;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
@@ -13,6 +12,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;

@@ -1,25 +1,25 @@
 package io.dunlin.overlay.join;
 
 import io.dunlin.ipam.AddressPool;
-import java.util.ArrayList;
-import io.dunlin.vxlan.wire.Cidr;
-import java.util.Comparator;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.ipam.IpamConfig;
-import java.util.List;
-import java.net.NetworkInterface;
-import java.nio.file.Path;
-import io.dunlin.node.PoolsConfig;
-import java.util.function.Predicate;
-import io.dunlin.lb.dns.upstream.ResolvConf;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.lb.dns.upstream.ResolvConf;
+import io.dunlin.node.PoolsConfig;
 import io.dunlin.overlay.seeds.HostRoutes;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The address pools of a program that configures none. An overlay subnet hides the same addresses on the host's networks,
@@ -46,7 +46,11 @@ public final class DefaultPools {
 
     static PoolsConfig ofHost() throws IOException {
         var inUse = new ArrayList<>(HostRoutes.list().keySet());
-        Stream.concat(nameServers().stream(), NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).map(IpAddress::of))
+        Stream.concat(
+                        nameServers().stream(),
+                        NetworkInterface.networkInterfaces()
+                                .flatMap(NetworkInterface::inetAddresses)
+                                .map(IpAddress::of))
                 .forEach(address -> inUse.add(new Cidr(address, address.bits())));
         return avoiding(inUse);
     }
@@ -54,16 +58,19 @@ public final class DefaultPools {
     /** Returns the name servers of the host, if it lists them in the usual file. */
     public static List<IpAddress> nameServers() throws IOException {
         return Files.isRegularFile(RESOLV_CONF) && Files.isReadable(RESOLV_CONF)
-                ? ResolvConf.parse(Files.readString(RESOLV_CONF, StandardCharsets.ISO_8859_1), _ -> {}).nameservers()
+                ? ResolvConf.parse(Files.readString(RESOLV_CONF, StandardCharsets.ISO_8859_1), _ -> {})
+                        .nameservers()
                 : List.of();
     }
 
     /** Puts each pool that has an address in use last, because the neighbors of that address are probably in use too. */
     static PoolsConfig avoiding(List<Cidr> inUse) {
-        Predicate<Cidr> isInUse = pool -> inUse.stream().anyMatch(each -> each.prefix() > ALL_POOLS_PREFIX && each.overlaps(pool));
+        Predicate<Cidr> isInUse =
+                pool -> inUse.stream().anyMatch(each -> each.prefix() > ALL_POOLS_PREFIX && each.overlaps(pool));
         AddressPool[] pools = IntStream.range(0, 4)
                 .boxed()
-                .flatMap(offset -> PREFERRED.stream().map(second -> Cidr.parse("10." + (second - offset) + ".0.0/" + POOL_PREFIX)))
+                .flatMap(offset ->
+                        PREFERRED.stream().map(second -> Cidr.parse("10." + (second - offset) + ".0.0/" + POOL_PREFIX)))
                 .sorted(Comparator.comparing(isInUse::test))
                 .map(pool -> new AddressPool(Subnet.parse(pool.toString()), SUBNET_PREFIX))
                 .toArray(AddressPool[]::new);

@@ -31,7 +31,8 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
                 + " mapped ports does not advertise its host's address");
         long begin = System.nanoTime();
         while (!node.peers().synchronize().containsValue(true) && !givesUp(begin)) {
-            if (hasPassed(begin, PeerConfirmation.PEER_TIMEOUT) && !node.peers().all().isEmpty()) {
+            if (hasPassed(begin, PeerConfirmation.PEER_TIMEOUT)
+                    && !node.peers().all().isEmpty()) {
                 break; // The state of a busy cluster may never be equal on two nodes at the same moment.
             }
             Thread.sleep(POLL_INTERVAL);

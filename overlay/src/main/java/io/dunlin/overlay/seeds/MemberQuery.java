@@ -94,7 +94,8 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
             return member.state() == Message.State.ALIVE; // It cannot be dialed, so only the other members can tell.
         }
         try (Socket socket = connect(member.address())) {
-            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN), () -> {}) instanceof Message.Ack;
+            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN), () -> {})
+                    instanceof Message.Ack;
         } catch (IOException | ProtocolException _) {
             return false;
         }

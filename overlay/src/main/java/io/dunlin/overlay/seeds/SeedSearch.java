@@ -132,10 +132,12 @@ public final class SeedSearch {
             return;
         }
         for (HostPort seed : config.seeds()) {
-            if (resolve(seed).stream().anyMatch(target -> observed.getAddress().equals(target.address()) && !isAdvertised(target))) {
+            if (resolve(seed).stream()
+                    .anyMatch(target -> observed.getAddress().equals(target.address()) && !isAdvertised(target))) {
                 throw new JoinRefusedException("this JVM is seen at the address of the seed " + seed
                         + ", but other members cannot dial it: behind mapped ports, set advertise to the host's"
-                        + " address on every JVM, here to " + observed.getAddress().getHostAddress());
+                        + " address on every JVM, here to "
+                        + observed.getAddress().getHostAddress());
             }
         }
     }
@@ -195,7 +197,8 @@ public final class SeedSearch {
             } else if (answer instanceof Answer.Unresponsive) {
                 reasons.add(seed + " (connected, but no response: the member may be paused or overloaded)");
             } else if (!(answer instanceof Answer.Silent)) {
-                return failIfRepeated(answer instanceof Answer.Swarm ? settings.wording().swarmFound(seed) : keyRefused);
+                return failIfRepeated(
+                        answer instanceof Answer.Swarm ? settings.wording().swarmFound(seed) : keyRefused);
             } else if (silence == null && !isAdvertised(failure.target())) { // Docker's proxy holds a mapped port.
                 silence = keyRefused;
             }
@@ -229,7 +232,8 @@ public final class SeedSearch {
             Answer direct = target.address() == null
                     ? new Answer.Unreachable("unknown host")
                     : query.members(
-                            new InetSocketAddress(target.address(), target.seed().port()),
+                            new InetSocketAddress(
+                                    target.address(), target.seed().port()),
                             () -> replies.accept(new Reply(target, new Answer.Unresponsive(), false)));
             answer = probeIfNeeded(target, direct);
         } catch (IOException | InterruptedException | RuntimeException e) {

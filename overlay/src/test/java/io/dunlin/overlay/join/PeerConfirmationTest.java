@@ -10,7 +10,9 @@ class PeerConfirmationTest {
     private Duration now = Duration.ZERO;
 
     private boolean await(Duration firstPeerTimeout, PeerConfirmation.Round round) throws InterruptedException {
-        return new PeerConfirmation(round, () -> now.toNanos(), time -> now = now.plus(time)).await(firstPeerTimeout).isComplete();
+        return new PeerConfirmation(round, () -> now.toNanos(), time -> now = now.plus(time))
+                .await(firstPeerTimeout)
+                .isComplete();
     }
 
     @Test

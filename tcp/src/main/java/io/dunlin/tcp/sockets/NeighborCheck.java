@@ -1,9 +1,9 @@
 package io.dunlin.tcp.sockets;
 
-import java.net.InetAddress;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.dunlin.tcp.sockets;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
@@ -16,6 +15,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;

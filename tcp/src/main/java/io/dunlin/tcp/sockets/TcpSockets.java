@@ -1,9 +1,5 @@
 package io.dunlin.tcp.sockets;
 
-import java.util.Collections;
-import java.util.Map;
-import java.util.Set;
-import java.util.WeakHashMap;
 import io.dunlin.tcp.GroupAddresses;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.TcpConnection;
@@ -24,9 +20,13 @@ import java.net.SocketImpl;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -230,7 +230,8 @@ public final class TcpSockets {
             for (TcpConnection each : host.tcp().connections()) {
                 String name = dialedNames.get(each);
                 if (remotes.contains(each.remoteAddress())
-                        && (each.state() != TcpState.SYN_SENT || name != null && routes.hasLost(name, each.remoteAddress()))) {
+                        && (each.state() != TcpState.SYN_SENT
+                                || name != null && routes.hasLost(name, each.remoteAddress()))) {
                     each.onPeerGone();
                 }
             }
@@ -241,7 +242,10 @@ public final class TcpSockets {
 
     /** Adds the cause to the message of a failed connection attempt, if a subnet hides the host. */
     String withOverlap(String message, InetAddress address) {
-        return message + overlap(nameOf(address), IpAddress.of(address)).map(": "::concat).orElse("");
+        return message
+                + overlap(nameOf(address), IpAddress.of(address))
+                        .map(": "::concat)
+                        .orElse("");
     }
 
     private Optional<String> overlap(@Nullable String name, IpAddress address) {
@@ -252,7 +256,8 @@ public final class TcpSockets {
     public IOException exceptionFor(TcpFailure failure, TcpConnection attempt) {
         IOException plain = failure.toException();
         Optional<String> cause = plain instanceof ConnectException
-                ? routes.causeOf(failure, attempt.localAddress(), attempt.remoteAddress(), attempt.remotePort()).or(() -> overlap(dialedNames.get(attempt), attempt.remoteAddress()))
+                ? routes.causeOf(failure, attempt.localAddress(), attempt.remoteAddress(), attempt.remotePort())
+                        .or(() -> overlap(dialedNames.get(attempt), attempt.remoteAddress()))
                 : Optional.empty();
         return cause.isEmpty() ? plain : new ConnectException(plain.getMessage() + ": " + cause.get());
     }

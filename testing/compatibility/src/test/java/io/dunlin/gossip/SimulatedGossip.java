@@ -1,17 +1,17 @@
 package io.dunlin.gossip;
 
-import java.time.Duration;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.List;
-import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.routing.ProtocolHooks;
-import java.util.random.RandomGenerator;
-import java.security.SecureRandom;
-import io.dunlin.gossip.wire.StreamCodec;
-import java.io.UncheckedIOException;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.wire.PacketCodec;
+import io.dunlin.gossip.wire.StreamCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** Runs the gossip protocol and its tables on a given clock and transport, with the intervals of an {@code Overlay}. */
 public final class SimulatedGossip {
@@ -20,15 +20,33 @@ public final class SimulatedGossip {
 
     public SimulatedGossip(String name, Clock clock, Transport transport, RandomGenerator random) {
         Profile lan = Profile.lan();
-        var profile = new Profile(lan.probeInterval(), lan.probeTimeout(), lan.indirectChecks(), lan.suspicionMult(), 2, lan.awarenessMax(),
-                Duration.ofMillis(100), lan.gossipNodes(), lan.gossipToTheDead(), Duration.ofSeconds(6), lan.streamTimeout(), lan.retransmitMult());
+        var profile = new Profile(
+                lan.probeInterval(),
+                lan.probeTimeout(),
+                lan.indirectChecks(),
+                lan.suspicionMult(),
+                2,
+                lan.awarenessMax(),
+                Duration.ofMillis(100),
+                lan.gossipNodes(),
+                lan.gossipToTheDead(),
+                Duration.ofSeconds(6),
+                lan.streamTimeout(),
+                lan.retransmitMult());
         GossipConfig config = GossipConfig.named(name).profile(profile).tables(TableLimits.DEFAULT);
         var unused = new SecureRandom(); // Nothing is encrypted.
         this.tables = new Tables(name, clock, random, TableLimits.DEFAULT);
-        this.protocol = new Protocol(ProtocolConfig.of(config, null, Long.MAX_VALUE), clock, transport, random,
+        this.protocol = new Protocol(
+                ProtocolConfig.of(config, null, Long.MAX_VALUE),
+                clock,
+                transport,
+                random,
                 new PacketCodec(config.label(), null, config.compression(), unused),
                 new StreamCodec(config.label(), null, config.compression(), unused),
-                null, tables.layer(), new Observer() {}, ProtocolHooks.NONE);
+                null,
+                tables.layer(),
+                new Observer() {},
+                ProtocolHooks.NONE);
     }
 
     public void join(InetSocketAddress seed) {

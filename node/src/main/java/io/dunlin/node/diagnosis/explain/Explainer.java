@@ -1,7 +1,5 @@
 package io.dunlin.node.diagnosis.explain;
 
-import java.util.regex.Pattern;
-import io.dunlin.node.Problem;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Explanation;
@@ -21,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +73,10 @@ public record Explainer(NodeView node) {
         }
         if (report.hasFailed()) {
             // Whatever has failed is only a symptom of such a problem.
-            node.fatalProblem().ifPresent(fatal -> report.blame(fatal.subject() + ": " + fatal.detail(), "remove that cause, and restart node " + node.name()));
+            node.fatalProblem()
+                    .ifPresent(fatal -> report.blame(
+                            fatal.subject() + ": " + fatal.detail(),
+                            "remove that cause, and restart node " + node.name()));
         }
         return report.finish();
     }
@@ -163,14 +165,20 @@ public record Explainer(NodeView node) {
                 .findFirst()
                 .orElse(null);
         if (lost != null) {
-            failOnPeer(node, report,
+            failOnPeer(
+                    node,
+                    report,
                     Stage.NAME,
                     "endpoint " + host + " is on node " + lost.node() + ", which is down",
                     restart(lost.node()));
             return;
         }
-        Optional<String> loss = source == null ? Optional.empty()
-                : node.addressLoss(source.vni(), host.replaceFirst("(?i)\\." + Pattern.quote(source.network().name()) + "$", ""));
+        Optional<String> loss = source == null
+                ? Optional.empty()
+                : node.addressLoss(
+                        source.vni(),
+                        host.replaceFirst(
+                                "(?i)\\." + Pattern.quote(source.network().name()) + "$", ""));
         if (loss.isPresent()) {
             report.fail(Stage.NAME, loss.get(), "if this lasts, \"overlay-node status\" on its node says why");
             return;

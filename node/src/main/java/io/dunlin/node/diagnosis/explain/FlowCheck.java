@@ -162,13 +162,17 @@ final class FlowCheck {
                         && status.path().state() == PeerPath.State.BLOCKED);
         if (!isUp) {
             boolean hasFailed = status == null || status.state() == PeerStatus.State.FAILED;
-            Explainer.failOnPeer(node, report,
+            Explainer.failOnPeer(
+                    node,
+                    report,
                     Stage.PATH,
                     "node " + peer + " is down"
                             + (hasFailed ? "" : " or cut off: it answers neither probes nor queries"),
                     Explainer.restart(peer));
         } else if (address == null) {
-            Explainer.failOnPeer(node, report,
+            Explainer.failOnPeer(
+                    node,
+                    report,
                     Stage.PATH,
                     "node " + peer + " is up, but no path through NAT carries traffic to it",
                     "run \"overlay-node netcheck\" on both nodes; allow UDP between them, or turn on relaying on a"

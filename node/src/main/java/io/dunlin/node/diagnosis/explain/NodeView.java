@@ -1,6 +1,5 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.node.Problem;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
@@ -8,6 +7,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerEndpoint;
+import io.dunlin.node.Problem;
 import io.dunlin.node.nat.PathStatuses;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.packet.policy.Guards;

@@ -111,7 +111,12 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
         List<Backend> live = all.stream().filter(each -> !isDown(each.node())).toList();
         if (live.isEmpty()) {
             String down = all.getFirst().node();
-            Explainer.failOnPeer(node, report, Stage.BACKENDS, cause + ", because node " + down + " is down", Explainer.restart(down));
+            Explainer.failOnPeer(
+                    node,
+                    report,
+                    Stage.BACKENDS,
+                    cause + ", because node " + down + " is down",
+                    Explainer.restart(down));
             return;
         }
         cause += " (" + service.countBackends() + ")";

@@ -1,8 +1,8 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import java.nio.charset.StandardCharsets;
@@ -18,15 +18,20 @@ import java.util.zip.CRC32;
  * @param outlivesNode whether the workload keeps running while its node restarts
  * @param isDynamic whether the caller has left the choice of the addresses to the node
  */
-public record EndpointRequest(EndpointSpec spec, EndpointOptions options, boolean isForSockets, boolean outlivesNode, boolean isDynamic) {
+public record EndpointRequest(
+        EndpointSpec spec, EndpointOptions options, boolean isForSockets, boolean outlivesNode, boolean isDynamic) {
     public EndpointRequest(EndpointSpec spec, EndpointOptions options, boolean isForSockets, boolean outlivesNode) {
         this(spec, options, isForSockets, outlivesNode, spec.addresses().isEmpty());
     }
 
     /** Returns whether only the endpoint's own sockets depend on its addresses, so that these can change while it runs. */
     public boolean canMove(String node) {
-        return isDynamic && isForSockets && spec.place() instanceof EndpointSpec.Place.InMemory && !options.hasGateway()
-                && options.reservation().isEmpty() && !spec.name().equals(EndpointRecord.ingressName(node));
+        return isDynamic
+                && isForSockets
+                && spec.place() instanceof EndpointSpec.Place.InMemory
+                && !options.hasGateway()
+                && options.reservation().isEmpty()
+                && !spec.name().equals(EndpointRecord.ingressName(node));
     }
 
     public EndpointRequest with(EndpointSpec changed) {

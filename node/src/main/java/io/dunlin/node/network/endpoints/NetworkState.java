@@ -1,6 +1,5 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.node.state.peers.Claim;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.NetworkOptions;
@@ -10,6 +9,7 @@ import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.services.NameInNetwork;
@@ -183,7 +183,9 @@ public final class NetworkState {
         synchronized (lock) {
             for (IpAddress address : endpoint.addresses()) {
                 Claim holder = peers.routedClaim(vni, address);
-                if (holder == null || !RowKey.name(holder.key()).equals(endpoint.name()) || definitions.ownerOf(vni, address) != null) {
+                if (holder == null
+                        || !RowKey.name(holder.key()).equals(endpoint.name())
+                        || definitions.ownerOf(vni, address) != null) {
                     return false;
                 }
             }

@@ -1,23 +1,24 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.node.state.services.NameInNetwork;
-import io.dunlin.node.state.addresses.AddressAuthority;
-import io.dunlin.node.state.services.AddressConflicts;
-import io.dunlin.node.state.peers.Claim;
-import io.dunlin.node.state.peers.ClusterMember;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.HashSet;
-import io.dunlin.node.state.addresses.HolderNames;
-import java.io.IOException;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import java.util.Map;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import java.util.Optional;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.addresses.HolderNames;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /** Obtains the addresses of one network from its owner or, if the node may, chooses them itself (docs/adr/0020). Thread-safe. */
 public record SelfAssignment(
         String node,
@@ -50,7 +51,8 @@ public record SelfAssignment(
             AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
             List<IpAddress> chosen = !reserved.isEmpty() && reserved.stream().allMatch(known::isFree)
                     ? reserved
-                    : choose(holder).orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
+                    : choose(holder)
+                            .orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
             return authority.attach(network.name(), holder, chosen);
         }
     }
@@ -76,8 +78,8 @@ public record SelfAssignment(
 
     /** Describes the remedy for a full network. */
     public String full() {
-        return "network " + network.name() + " has no free address in " + network.spec().subnets()
-                + ": stop some of its members, or create it again with a larger subnet";
+        return "network " + network.name() + " has no free address in "
+                + network.spec().subnets() + ": stop some of its members, or create it again with a larger subnet";
     }
 
     /** Returns why an endpoint cannot keep its addresses. In a swarm, the managers' allocations decide instead. */
@@ -95,7 +97,8 @@ public record SelfAssignment(
     /** Returns why the named service, wherever it is defined, cannot keep its virtual IPs. */
     public Optional<String> lossOfService(String name) {
         synchronized (lock) {
-            return Optional.ofNullable(conflicts.definitions().oldest(NameInNetwork.of(network.vni(), name))).flatMap(this::lossOf);
+            return Optional.ofNullable(conflicts.definitions().oldest(NameInNetwork.of(network.vni(), name)))
+                    .flatMap(this::lossOf);
         }
     }
 

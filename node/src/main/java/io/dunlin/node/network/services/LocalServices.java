@@ -1,6 +1,5 @@
 package io.dunlin.node.network.services;
 
-import io.dunlin.node.network.endpoints.SelfAssignment;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Service;
@@ -9,6 +8,7 @@ import io.dunlin.node.RestrictedServiceSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.runtime.FacadeSlot;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
@@ -56,7 +56,8 @@ public final class LocalServices {
             NodeLock lock,
             NodeMembership membership,
             NetworkState network,
-            ServicePolicies policies, SelfAssignment assignment,
+            ServicePolicies policies,
+            SelfAssignment assignment,
             KnownServices known) {
         this.env = env;
         this.lock = lock;
@@ -183,8 +184,7 @@ public final class LocalServices {
         boolean isVip = requested.mode() == Service.Mode.VIP;
         String holder = HolderNames.ofVips(requested.name());
         // The allocation may block, so it precedes the change.
-        List<IpAddress> vips =
-                isVip ? assignment.allocate(holder, requested.vips()) : List.of();
+        List<IpAddress> vips = isVip ? assignment.allocate(holder, requested.vips()) : List.of();
         try {
             synchronized (lock) {
                 try (var _ = lock.change()) {
@@ -308,10 +308,13 @@ public final class LocalServices {
     private void moveIfLost(Announced service) {
         ServiceRecord own = service.record();
         String name = own.spec().name();
-        if (!service.isDynamic || !assignment.isEnabled() || !own.equals(known.definitions().oldest(nameOf(own.spec())))) {
+        if (!service.isDynamic
+                || !assignment.isEnabled()
+                || !own.equals(known.definitions().oldest(nameOf(own.spec())))) {
             return;
         }
-        Optional<List<IpAddress>> free = assignment.lossOf(own).flatMap(loss -> assignment.replace(HolderNames.ofVips(name), loss));
+        Optional<List<IpAddress>> free =
+                assignment.lossOf(own).flatMap(loss -> assignment.replace(HolderNames.ofVips(name), loss));
         if (free.isPresent()) {
             service.setRecord(own.replacedBy(ServiceConflicts.with(own.spec(), name, free.get()), env.name()));
             announce(service.record());

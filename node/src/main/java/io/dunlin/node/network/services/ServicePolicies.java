@@ -1,7 +1,5 @@
 package io.dunlin.node.network.services;
 
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.Optional;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
@@ -22,6 +20,7 @@ import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.services.GossipedPolicies;
 import io.dunlin.node.state.services.OutdatedNodes;
 import io.dunlin.node.state.services.PolicyStore;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -230,7 +230,8 @@ public final class ServicePolicies {
         synchronized (lock) {
             List<IpAddress> current = endpoint.spec().addresses();
             Optional<OutsideClients> clients = Optional.ofNullable(outsideClients.get(endpoint));
-            guards.move(network.vni(), previous, current, () -> clients.ifPresent(each -> each.moveTo(current.getFirst())));
+            guards.move(
+                    network.vni(), previous, current, () -> clients.ifPresent(each -> each.moveTo(current.getFirst())));
         }
     }
 

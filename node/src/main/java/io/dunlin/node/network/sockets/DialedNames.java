@@ -1,19 +1,20 @@
 package io.dunlin.node.network.sockets;
 
-import io.dunlin.node.state.services.AddressHolders;
-import io.dunlin.vxlan.wire.Cidr;
-import java.time.Duration;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import java.util.Locale;
-import java.util.function.LongSupplier;
-import io.dunlin.node.state.services.NameInNetwork;
-import io.dunlin.node.network.endpoints.NetworkState;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.Problem;
+import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.services.ServiceCatalog;
+import io.dunlin.node.state.services.AddressHolders;
+import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Compares the host name that a program has dialed with the holder of the address. A program may keep a resolved
  * address for long, or get it from the host's resolver. Thread-safe, and lock-free except for {@link #problems}.
@@ -59,7 +60,9 @@ public final class DialedNames {
 
     private boolean isOurs(NameInNetwork name, IpAddress address) {
         return holders.hasHeld(name, address)
-                || services.zone().flatMap(zone -> zone.addressesOf(name.lowerCase())).isPresent();
+                || services.zone()
+                        .flatMap(zone -> zone.addressesOf(name.lowerCase()))
+                        .isPresent();
     }
 
     /** Returns the endpoints and services that a host name such as {@code tasks.web.backend} may stand for. */

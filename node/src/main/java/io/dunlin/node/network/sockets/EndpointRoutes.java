@@ -11,7 +11,8 @@ import java.util.Optional;
  * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
  * addresses are routable if the endpoint has an egress gateway or DNS interception.
  */
-record EndpointRoutes(NetworkState network, FailureCauses causes, DialedNames dialed, EndpointOptions options) implements Routes {
+record EndpointRoutes(NetworkState network, FailureCauses causes, DialedNames dialed, EndpointOptions options)
+        implements Routes {
     @Override
     public boolean hasRoute(IpAddress address) {
         return options.hasGateway()

@@ -18,7 +18,8 @@ public record NetworkSockets(
         ServiceCatalog services,
         StaticRemotes remotes,
         IsolatedEndpoints isolated,
-        FailureCauses causes, DialedNames dialed) {
+        FailureCauses causes,
+        DialedNames dialed) {
     public SocketHost open(EndpointSpec spec, EndpointOptions options, MemoryDevice device, EndpointGroups groups) {
         var names = new EndpointNames(network, services, remotes, isolated, causes, spec.name());
         var routes = new EndpointRoutes(network, causes, dialed, options);

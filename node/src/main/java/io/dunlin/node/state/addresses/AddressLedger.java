@@ -159,7 +159,14 @@ final class AddressLedger {
             }
         }
         var record = new NetworkRecord(
-                vni, subnets, requested.isEncrypted(), requested.isInternal(), options.hasMulticast(), self, since, createsOwnerless);
+                vni,
+                subnets,
+                requested.isEncrypted(),
+                requested.isInternal(),
+                options.hasMulticast(),
+                self,
+                since,
+                createsOwnerless);
         learn(requested.name(), record);
         return new Granted<>(record);
     }

@@ -1,7 +1,5 @@
 package io.dunlin.node.state.addresses;
 
-import java.util.Collections;
-import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
@@ -19,12 +17,14 @@ import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.FileWarning;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;
+import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +75,12 @@ public final class GossipedAddresses implements AddressAuthority {
     private final Map<String, Map<String, List<IpAddress>>> claims = new ConcurrentHashMap<>();
 
     private GossipedAddresses(
-            String self, boolean isSelfAssigning, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
+            String self,
+            boolean isSelfAssigning,
+            AddressCluster cluster,
+            AddressProtocol protocol,
+            Duration timeout,
+            ErrorLog errors) {
         this.self = self;
         this.isSelfAssigning = isSelfAssigning;
         this.cluster = cluster;
@@ -96,7 +101,8 @@ public final class GossipedAddresses implements AddressAuthority {
      * @throws IOException if the state file exists but is unusable
      */
     public static GossipedAddresses start(
-            NodeConfig config, boolean isSelfAssigning,
+            NodeConfig config,
+            boolean isSelfAssigning,
             IpAddress dataPath,
             AddressCluster cluster,
             LongSupplier nanoClock,
@@ -115,7 +121,9 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
         }
         // An owner is useful only if it knows more than gossip does.
-        if (isSelfAssigning && file == null && config.pools().ranges().exclusions().isEmpty()) {
+        if (isSelfAssigning
+                && file == null
+                && config.pools().ranges().exclusions().isEmpty()) {
             ledger.createOwnerlessNetworks();
         }
         var times = AddressTimes.of(config.pools(), config.gossip(), nanoClock.getAsLong());
@@ -128,7 +136,8 @@ public final class GossipedAddresses implements AddressAuthority {
                 nanoClock,
                 Math.clamp(wallClock.getAsLong() << MILLIS_SHIFT, Attempt.SEEN, Attempt.LAST / 2),
                 errors);
-        var started = new GossipedAddresses(config.name(), isSelfAssigning, cluster, protocol, times.maxOperationTime(), errors);
+        var started = new GossipedAddresses(
+                config.name(), isSelfAssigning, cluster, protocol, times.maxOperationTime(), errors);
         started.agent.execute(protocol::start);
         started.agent.repeat(started::tickInterval, started::tick);
         cluster.watchNetworks(started::onNetworksChanged);
@@ -340,7 +349,8 @@ public final class GossipedAddresses implements AddressAuthority {
     private void claimAddresses(String network, Map<String, List<IpAddress>> holders, boolean isQuiet) {
         claims.computeIfAbsent(network, _ -> new ConcurrentHashMap<>()).putAll(holders);
         if (!isOwnerless(network)) {
-            agent.execute(() -> holders.forEach((name, addresses) -> protocol.attach(network, name, addresses, isQuiet, _ -> {})));
+            agent.execute(() ->
+                    holders.forEach((name, addresses) -> protocol.attach(network, name, addresses, isQuiet, _ -> {})));
         }
     }
 
@@ -350,7 +360,10 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     private boolean isOwnerless(String network) {
-        return protocol.definitions().find(network).filter(NetworkRecord::isOwnerless).isPresent();
+        return protocol.definitions()
+                .find(network)
+                .filter(NetworkRecord::isOwnerless)
+                .isPresent();
     }
 
     @Override
@@ -360,8 +373,10 @@ public final class GossipedAddresses implements AddressAuthority {
 
     @Override
     public boolean hasLiveOwner(String network) {
-        return protocol.definitions().find(network)
-                .filter(record -> !record.isOwnerless() && (record.owner().equals(self) || cluster.isAlive(record.owner())))
+        return protocol.definitions()
+                .find(network)
+                .filter(record ->
+                        !record.isOwnerless() && (record.owner().equals(self) || cluster.isAlive(record.owner())))
                 .isPresent();
     }
 

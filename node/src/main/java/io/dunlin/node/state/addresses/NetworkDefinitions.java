@@ -1,8 +1,5 @@
 package io.dunlin.node.state.addresses;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.Optional;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.Refusal;
@@ -18,8 +15,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -372,9 +371,15 @@ final class NetworkDefinitions {
         if (here == null) {
             return;
         }
-        if (oldest != null && oldest.isOlderThan(here.record()) && !oldest.isCompatibleWith(here.record()) && !here.isVniExplicit()) {
-            supersessions.put(name, "it has " + here.record().describe() + ", but other members are in an older one with "
-                    + oldest.describe() + ": restart this node to join that one, and configure the same subnet on all members");
+        if (oldest != null
+                && oldest.isOlderThan(here.record())
+                && !oldest.isCompatibleWith(here.record())
+                && !here.isVniExplicit()) {
+            supersessions.put(
+                    name,
+                    "it has " + here.record().describe() + ", but other members are in an older one with "
+                            + oldest.describe()
+                            + ": restart this node to join that one, and configure the same subnet on all members");
         } else {
             supersessions.remove(name);
         }

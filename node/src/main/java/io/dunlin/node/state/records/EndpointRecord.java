@@ -106,7 +106,15 @@ public record EndpointRecord(
     }
 
     /** Creates a record for an endpoint that cannot move. */
-    public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses, @Nullable ServiceRole role, List<String> additionalServices, String reservation, Map<String, String> labels, boolean hasUserSpaceTcp) {
+    public EndpointRecord(
+            Vni vni,
+            long mac,
+            List<IpAddress> addresses,
+            @Nullable ServiceRole role,
+            List<String> additionalServices,
+            String reservation,
+            Map<String, String> labels,
+            boolean hasUserSpaceTcp) {
         this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, false);
     }
 
@@ -131,16 +139,19 @@ public record EndpointRecord(
 
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+        return new EndpointRecord(
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
     }
 
     /** Returns a copy of this record with the given labels. */
     public EndpointRecord withLabels(Map<String, String> labels) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+        return new EndpointRecord(
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
     }
 
     public EndpointRecord withAddresses(List<IpAddress> addresses) {
-        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+        return new EndpointRecord(
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */
@@ -189,7 +200,11 @@ public record EndpointRecord(
             out.string(reservation);
         }
         if (version >= WITH_READINESS) {
-            out.number((readiness.isStarting() ? STARTING : 0) | (hasUserSpaceTcp ? USER_SPACE_TCP : 0) | (isMovable ? MOVABLE : 0), 1)
+            out.number(
+                            (readiness.isStarting() ? STARTING : 0)
+                                    | (hasUserSpaceTcp ? USER_SPACE_TCP : 0)
+                                    | (isMovable ? MOVABLE : 0),
+                            1)
                     .number(readiness.closedPorts().size(), 1);
             readiness
                     .closedPorts()
@@ -243,7 +258,8 @@ public record EndpointRecord(
                         additionalServices,
                         reservation,
                         labels,
-                        (flags & USER_SPACE_TCP) != 0, (flags & MOVABLE) != 0))
+                        (flags & USER_SPACE_TCP) != 0,
+                        (flags & MOVABLE) != 0))
                 : Optional.empty();
     }
 

@@ -44,7 +44,7 @@ public record NetworkRecord(
     static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
             .thenComparing(NetworkRecord::owner)
             .thenComparing(record -> !record.hasMulticast())
-.thenComparing(record -> !record.isOwnerless());
+            .thenComparing(record -> !record.isOwnerless());
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
@@ -60,7 +60,14 @@ public record NetworkRecord(
     }
 
     /** Creates the record of a network whose owner allocates its addresses. */
-    public NetworkRecord(Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, boolean hasMulticast, String owner, long createdAtMillis) {
+    public NetworkRecord(
+            Vni vni,
+            List<Cidr> subnets,
+            boolean isEncrypted,
+            boolean isInternal,
+            boolean hasMulticast,
+            String owner,
+            long createdAtMillis) {
         this(vni, subnets, isEncrypted, isInternal, hasMulticast, owner, createdAtMillis, false);
     }
 
@@ -102,7 +109,12 @@ public record NetworkRecord(
     public Bytes encode() {
         return new RecordWriter()
                 .number(VERSION, 1)
-                .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0) | (isOwnerless ? OWNERLESS : 0), 1)
+                .number(
+                        (isEncrypted ? ENCRYPTED : 0)
+                                | (isInternal ? INTERNAL : 0)
+                                | (hasMulticast ? MULTICAST : 0)
+                                | (isOwnerless ? OWNERLESS : 0),
+                        1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)
                 .string(owner)
@@ -130,7 +142,8 @@ public record NetworkRecord(
                 (flags & INTERNAL) != 0,
                 (flags & MULTICAST) != 0,
                 owner,
-since, (flags & OWNERLESS) != 0));
+                since,
+                (flags & OWNERLESS) != 0));
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */

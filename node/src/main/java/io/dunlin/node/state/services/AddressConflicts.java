@@ -1,26 +1,27 @@
 package io.dunlin.node.state.services;
 
-import java.nio.ByteBuffer;
-import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.node.state.peers.Claim;
-import java.util.Comparator;
-import io.dunlin.node.state.peers.GossipedPeers;
-import io.dunlin.node.state.addresses.HolderNames;
-import java.util.stream.IntStream;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import java.util.Locale;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Optional;
-import java.util.function.Predicate;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.node.state.addresses.HolderNames;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /**
  * Decides who must give up an address of one network, and finds it another (docs/adr/0020). Every node applies the same
  * order to the announcements, so no message is needed: a claim that cannot move precedes a virtual IP, which precedes an
@@ -50,7 +51,8 @@ public record AddressConflicts(
         for (IpAddress address : own.endpoint().addresses()) {
             Optional<String> loss = serviceAt(address, _ -> true)
                     .or(() -> endpointAt(
-                            address, other -> !other.owner().equals(own.owner()) && PRECEDENCE.compare(other, own) < 0));
+                            address,
+                            other -> !other.owner().equals(own.owner()) && PRECEDENCE.compare(other, own) < 0));
             if (loss.isPresent()) {
                 return loss;
             }
@@ -74,7 +76,8 @@ public record AddressConflicts(
     /** Any other virtual IP may have been configured on the service's creator, and therefore stays. */
     private boolean isDerived(NameInNetwork service, IpAddress vip) {
         String seed = seedOf("", HolderNames.ofVips(service.lowerCase()));
-        return subnets.stream().anyMatch(subnet -> candidates(subnet, seed).limit(DERIVED).anyMatch(vip::equals));
+        return subnets.stream()
+                .anyMatch(subnet -> candidates(subnet, seed).limit(DERIVED).anyMatch(vip::equals));
     }
 
     private Optional<String> serviceAt(IpAddress address, Predicate<NameInNetwork> filter) {
@@ -103,7 +106,8 @@ public record AddressConflicts(
         Predicate<IpAddress> isFree = address -> isFree(address) && !reserved.contains(address);
         List<IpAddress> chosen = subnets.stream()
                 .flatMap(subnet -> candidates(subnet, seed)
-                        .filter(isFree.and(address -> holders.claims(vni, address).isEmpty()))
+                        .filter(isFree.and(
+                                address -> holders.claims(vni, address).isEmpty()))
                         .findFirst()
                         .or(() -> candidates(subnet, seed).filter(isFree).findFirst())
                         .stream())

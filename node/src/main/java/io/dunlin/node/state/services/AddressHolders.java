@@ -1,22 +1,23 @@
 package io.dunlin.node.state.services;
 
-import java.util.ArrayList;
 import io.dunlin.node.state.peers.Claim;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashMap;
+import io.dunlin.node.state.peers.NetworkAddress;
+import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import io.dunlin.node.state.peers.NetworkAddress;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.dunlin.node.state.records.RowKey;
 import java.util.SequencedSet;
-import io.dunlin.node.state.records.ServiceRecord;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import io.dunlin.vxlan.wire.Vni;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Tracks who receives the packets that this node sends to each address, so that no name leads to another workload
  * (docs/adr/0020). The holder is the service with that virtual IP, or else the endpoint to which the address is routed.

@@ -1,8 +1,5 @@
 package io.dunlin.node.state.services;
 
-import java.util.function.BiConsumer;
-import java.util.HashSet;
-import io.dunlin.node.state.peers.NetworkAddress;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
@@ -21,6 +18,7 @@ import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.peers.NetworkAddress;
 import io.dunlin.node.state.peers.RowConsumer;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
@@ -31,12 +29,14 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +75,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final RejectionLog refusals;
     private final PeerNames peerNames;
 
-    private final ServiceDefinitions definitions = new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
+    private final ServiceDefinitions definitions =
+            new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
     private final AddressHolders holders = new AddressHolders(definitions);
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final EndpointClaims endpoints = new EndpointClaims(holders);

@@ -1,8 +1,6 @@
 package io.dunlin.node.state.services;
 
-import java.util.function.BiPredicate;
 import io.dunlin.node.state.records.EndpointRecord;
-import java.util.function.Predicate;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,8 @@ public final class ServiceDefinitions {
      * @param isHeld whether that node has failed. The service is retained, because it may have backends on other nodes
      */
     record Announcement(ServiceRecord record, String announcer, boolean isHeld) {
-        static final Comparator<Announcement> BEST_FIRST = Comparator.comparing(Announcement::isHeld).thenComparing(Announcement::record, ServiceRecord.OLDEST_FIRST)
+        static final Comparator<Announcement> BEST_FIRST = Comparator.comparing(Announcement::isHeld)
+                .thenComparing(Announcement::record, ServiceRecord.OLDEST_FIRST)
                 .thenComparing(announcement -> announcement.record().spec().name())
                 .thenComparing(Announcement::announcer);
 
@@ -59,7 +60,9 @@ public final class ServiceDefinitions {
 
     /** Tests the definitions of a network again, because this node has attached to it. */
     void review(Vni vni, Set<NameInNetwork> touched) {
-        allIn(vni).forEach(each -> touched.addAll(put(each.announcer(), each.record().key(), each)));
+        allIn(vni)
+                .forEach(each ->
+                        touched.addAll(put(each.announcer(), each.record().key(), each)));
     }
 
     /**
@@ -91,7 +94,10 @@ public final class ServiceDefinitions {
 
     private void updateContested(NameInNetwork name) {
         TreeSet<Announcement> all = byName.get(name);
-        if (all != null && all.stream().anyMatch(each -> !each.isHeld() && !each.record().equals(all.first().record()))) {
+        if (all != null
+                && all.stream()
+                        .anyMatch(each -> !each.isHeld()
+                                && !each.record().equals(all.first().record()))) {
             contested.add(name);
         } else {
             contested.remove(name);
@@ -134,8 +140,7 @@ public final class ServiceDefinitions {
         byName.getOrDefault(name, new TreeSet<>(Announcement.BEST_FIRST))
                 .forEach(announcement -> vips.addAll(vipsOf(announcement)));
         for (Vip vip : vips) {
-            byVip.getOrDefault(vip, new TreeSet<>(Announcement.BEST_FIRST))
-                    .forEach(other -> touched.add(other.name()));
+            byVip.getOrDefault(vip, new TreeSet<>(Announcement.BEST_FIRST)).forEach(other -> touched.add(other.name()));
         }
     }
 

@@ -176,7 +176,8 @@ class KnownServicesPropertyTest {
             return;
         }
         var role = ServiceRole.of(NAMES.get(random.nextInt(NAMES.size())), 1);
-        var record = new EndpointRecord(VNI, 0, List.of(IpAddress.parse("10.0.0." + (77 + ENDPOINTS.indexOf(name)))), role);
+        var record =
+                new EndpointRecord(VNI, 0, List.of(IpAddress.parse("10.0.0." + (77 + ENDPOINTS.indexOf(name)))), role);
         var claim = new Claim(false, 1, "a", RowKey.of(VNI, name), record);
         endpoints.put(name, claim);
         services.entered(claim);
@@ -246,7 +247,8 @@ class KnownServicesPropertyTest {
     private Stream<Seen> claimants() {
         return rows.values().stream()
                 .filter(seen -> seen.record().vips().stream().allMatch(KnownServicesPropertyTest::isOurs))
-                .sorted(Comparator.comparing(Seen::held).thenComparing(Seen::record, ServiceRecord.OLDEST_FIRST)
+                .sorted(Comparator.comparing(Seen::held)
+                        .thenComparing(Seen::record, ServiceRecord.OLDEST_FIRST)
                         .thenComparing(seen -> seen.record().spec().name())
                         .thenComparing(seen -> seen.row().owner()));
     }

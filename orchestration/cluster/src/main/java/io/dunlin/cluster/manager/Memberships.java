@@ -177,14 +177,23 @@ public final class Memberships {
         }
     }
 
-    private static Membership start(Membership.Setup setup, String advertise, Admitted admitted, WorkerFiles files, Optional<Readmission> readmission)
+    private static Membership start(
+            Membership.Setup setup,
+            String advertise,
+            Admitted admitted,
+            WorkerFiles files,
+            Optional<Readmission> readmission)
             throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
         Member member = admitted.member();
         member.addManagersTo(book);
         Worker worker = Worker.start(
-                Membership.workerSetup(setup, book, listeners), files, member.credentials(), admitted.addresses(), readmission);
+                Membership.workerSetup(setup, book, listeners),
+                files,
+                member.credentials(),
+                admitted.addresses(),
+                readmission);
         try {
             Manager manager =
                     member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;

@@ -348,7 +348,9 @@ public final class Worker implements Closeable {
 
     private void pollLoop() {
         // If a clone kept polling, a manager that has not exposed it would blame the original after its next restart.
-        while (!Thread.currentThread().isInterrupted() && !contact.isClone() && refusal().isEmpty()) {
+        while (!Thread.currentThread().isInterrupted()
+                && !contact.isClone()
+                && refusal().isEmpty()) {
             try {
                 joinAgainIfDue();
                 boolean isCertified = renewIfDue();

@@ -1,27 +1,28 @@
 package io.dunlin.compatibility.fleet;
 
-import io.dunlin.node.state.services.AddressConflicts;
-import io.dunlin.node.state.peers.Claim;
-import java.util.function.Consumer;
-import io.dunlin.node.state.records.EndpointRecord;
-import io.dunlin.node.state.addresses.HolderNames;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import java.util.Map;
-import io.dunlin.node.state.services.NameInNetwork;
-import java.util.Optional;
+import io.dunlin.node.packet.NodeRoutes;
+import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.workers.RouteReaders;
+import io.dunlin.node.state.addresses.HolderNames;
+import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import io.dunlin.node.packet.path.StandIns;
-import io.dunlin.node.packet.NodeRoutes;
+import java.util.function.Consumer;
 
 /** A JVM that chooses addresses and resolves conflicts with the current code. */
 final class CurrentJvm extends SimulatedJvm implements RouteReaders {
     private final NodeRoutes routes = new NodeRoutes(table, peers, identities, services, new StandIns(), this);
-    private final AddressConflicts conflicts = new AddressConflicts(services.holders(), services.definitions(), VNI, List.of(subnet), this);
+    private final AddressConflicts conflicts =
+            new AddressConflicts(services.holders(), services.definitions(), VNI, List.of(subnet), this);
     private final Consumer<String> onMove;
 
     CurrentJvm(Settings settings, Consumer<String> onMove) {
@@ -44,10 +45,13 @@ final class CurrentJvm extends SimulatedJvm implements RouteReaders {
     void resolveConflicts() {
         ServiceRecord own = definition;
         if (own != null) {
-            conflicts.lossOf(own).flatMap(_ -> choose(HolderNames.ofVips(service))).ifPresent(vips -> {
-                define(own.replacedBy(spec(vips), name));
-                onMove.accept("virtual IPs");
-            });
+            conflicts
+                    .lossOf(own)
+                    .flatMap(_ -> choose(HolderNames.ofVips(service)))
+                    .ifPresent(vips -> {
+                        define(own.replacedBy(spec(vips), name));
+                        onMove.accept("virtual IPs");
+                    });
         }
         if (endpoint != null) {
             var claim = new Claim(false, gossip.tables().generation(), name, RowKey.of(VNI, name), endpoint);

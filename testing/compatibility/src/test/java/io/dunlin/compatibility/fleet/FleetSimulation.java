@@ -1,24 +1,24 @@
 package io.dunlin.compatibility.fleet;
 
-import java.util.ArrayList;
 import io.dunlin.lb.Backend;
-import io.dunlin.vxlan.wire.Cidr;
-import java.util.EnumMap;
-import java.util.function.Function;
-import java.util.HashMap;
+import io.dunlin.lb.Service;
+import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.state.identity.Identity;
-import java.net.InetSocketAddress;
+import io.dunlin.testkit.VirtualTime;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.dunlin.lb.Service;
-import io.dunlin.node.packet.policy.ServiceRules;
 import java.util.SplittableRandom;
-import io.dunlin.testkit.VirtualTime;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The life of 3 to 50 JVMs, on virtual time:
@@ -48,7 +48,14 @@ final class FleetSimulation {
     private int sides = 1;
     private int started;
 
-    enum Violation { MISROUTED, WRONG_CALLER, FORBIDDEN_CALL, DUPLICATE, DISAGREEMENT, UNREACHABLE }
+    enum Violation {
+        MISROUTED,
+        WRONG_CALLER,
+        FORBIDDEN_CALL,
+        DUPLICATE,
+        DISAGREEMENT,
+        UNREACHABLE
+    }
 
     FleetSimulation(long seed, Function<SimulatedJvm.Settings, SimulatedJvm> version) {
         this.random = new SplittableRandom(seed);
@@ -84,7 +91,8 @@ final class FleetSimulation {
     private void injectFault() {
         SimulatedJvm victim = any(jvms);
         switch (random.nextInt(4)) {
-            case 0 -> victim.host.pausedUntil = Math.max(victim.host.pausedUntil, time.now() + random.nextLong(30 * SECOND));
+            case 0 ->
+                victim.host.pausedUntil = Math.max(victim.host.pausedUntil, time.now() + random.nextLong(30 * SECOND));
             case 1 -> partition(random.nextInt(1, 4));
             case 2 -> {
                 kill(victim);
@@ -157,12 +165,17 @@ final class FleetSimulation {
         IpAddress from = client.endpoint.addresses().getFirst();
         IpAddress to = balance(client, dialed);
         for (SimulatedJvm server : jvms) {
-            if (to != null && server.isTaken(to) && server.host.isAwake() && server.host.side == client.host.side
-                    && client.routes(to, server) && server.routes(from, client)) {
+            if (to != null
+                    && server.isTaken(to)
+                    && server.host.isAwake()
+                    && server.host.side == client.host.side
+                    && client.routes(to, server)
+                    && server.routes(from, client)) {
                 Identity caller = server.identityAt(from);
                 boolean isDenied = new ServiceRules(Map.of(server.service, server.policies.get(server.service)))
                         .denies(caller, from, server.identityAt(to), IpProtocol.TCP, 80);
-                boolean isAllowed = !server.service.equals("db") || client.service.equals("api") || client.equals(server);
+                boolean isAllowed =
+                        !server.service.equals("db") || client.service.equals("api") || client.equals(server);
                 String call = client.name + " calls " + target + " at " + dialed + ", and reaches " + server.name;
                 check(target.equals(server.name) || target.equals(server.service), Violation.MISROUTED, call);
                 check(caller.endpoint().equals(client.name), Violation.WRONG_CALLER, call);
@@ -174,25 +187,39 @@ final class FleetSimulation {
     }
 
     private @Nullable IpAddress balance(SimulatedJvm client, IpAddress dialed) {
-        Service service = client.services.table().get().serviceAt(SimulatedJvm.VNI.value(), dialed.high(), dialed.low());
+        Service service =
+                client.services.table().get().serviceAt(SimulatedJvm.VNI.value(), dialed.high(), dialed.low());
         if (service == null) {
             return dialed;
         }
-        List<Backend> healthy = service.backends().stream().filter(each -> each.state() == Backend.State.HEALTHY).toList();
+        List<Backend> healthy = service.backends().stream()
+                .filter(each -> each.state() == Backend.State.HEALTHY)
+                .toList();
         return healthy.isEmpty() ? null : any(healthy).addresses().getFirst();
     }
 
     private void checkAgreement() {
         var holders = new HashMap<IpAddress, String>();
         for (SimulatedJvm server : jvms) {
-            check(server.policies.get("db").equals(SimulatedJvm.DB_POLICY), Violation.DISAGREEMENT, server.name + " lacks the rules");
+            check(
+                    server.policies.get("db").equals(SimulatedJvm.DB_POLICY),
+                    Violation.DISAGREEMENT,
+                    server.name + " lacks the rules");
             for (String target : List.of(server.name, server.service)) {
                 Optional<IpAddress> own = server.resolve(target);
-                own.ifPresent(address -> check(holders.computeIfAbsent(address, _ -> target).equals(target), Violation.DUPLICATE, target + " has " + address));
+                own.ifPresent(address -> check(
+                        holders.computeIfAbsent(address, _ -> target).equals(target),
+                        Violation.DUPLICATE,
+                        target + " has " + address));
                 for (SimulatedJvm client : jvms) {
                     String pair = target + " from " + client.name;
                     check(client.resolve(target).equals(own), Violation.DISAGREEMENT, pair);
-                    check(client.resolve(target).filter(address -> call(client, target, address)).isPresent(), Violation.UNREACHABLE, pair);
+                    check(
+                            client.resolve(target)
+                                    .filter(address -> call(client, target, address))
+                                    .isPresent(),
+                            Violation.UNREACHABLE,
+                            pair);
                 }
             }
         }
@@ -200,7 +227,8 @@ final class FleetSimulation {
 
     private void check(boolean holds, Violation kind, String detail) {
         if (!holds) {
-            violations.putIfAbsent(kind, detail + " (" + size + " JVMs in " + subnet + ", after " + time.now() / 1_000_000 + " ms)");
+            violations.putIfAbsent(
+                    kind, detail + " (" + size + " JVMs in " + subnet + ", after " + time.now() / 1_000_000 + " ms)");
         }
     }
 

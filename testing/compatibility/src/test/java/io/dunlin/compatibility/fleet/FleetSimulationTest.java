@@ -1,27 +1,27 @@
 package io.dunlin.compatibility.fleet;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import io.dunlin.compatibility.ClassPath;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.io.File;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import io.dunlin.compatibility.Release;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.compatibility.ClassPath;
+import io.dunlin.compatibility.Release;
 import io.dunlin.testkit.Program;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link FleetSimulation}. The properties {@code fleet.from} and {@code fleet.to} select the slow test's seeds. */
 class FleetSimulationTest {
@@ -53,7 +53,9 @@ class FleetSimulationTest {
         var moves = new TreeMap<String, Integer>();
         var failures = new ArrayList<String>();
         for (int seed = from; seed < to; seed++) {
-            var violations = new FleetSimulation(seed, settings -> new CurrentJvm(settings, kind -> moves.merge(kind, 1, Integer::sum))).run();
+            var violations = new FleetSimulation(
+                            seed, settings -> new CurrentJvm(settings, kind -> moves.merge(kind, 1, Integer::sum)))
+                    .run();
             if (!violations.isEmpty()) {
                 failures.add("seed " + seed + ": " + violations);
             }
@@ -71,7 +73,9 @@ class FleetSimulationTest {
                 .collect(Collectors.joining(File.pathSeparator));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-        String output = Program.run(Duration.ofMinutes(5), List.of(java, "-cp", classPath, ReleasedJvm.class.getName(), "30")).output();
+        String output = Program.run(
+                        Duration.ofMinutes(5), List.of(java, "-cp", classPath, ReleasedJvm.class.getName(), "30"))
+                .output();
 
         System.out.print(output);
         assertThat(output).contains("MISROUTED", "DUPLICATE");

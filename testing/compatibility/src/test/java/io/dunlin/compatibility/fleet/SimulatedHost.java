@@ -1,18 +1,18 @@
 package io.dunlin.compatibility.fleet;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.dunlin.gossip.wire.Bytes;
-import java.util.function.Consumer;
-import java.net.InetSocketAddress;
-import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.random.RandomGenerator;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.testkit.VirtualTime;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The clock and the network of one JVM, which can be paused, cut off and killed. One name resolves to all hosts. */
 final class SimulatedHost implements Clock, Transport {
@@ -33,7 +33,11 @@ final class SimulatedHost implements Clock, Transport {
     private @Nullable Receiver receiver;
     private boolean isKilled;
 
-    SimulatedHost(IpAddress address, VirtualTime time, RandomGenerator random, Map<InetSocketAddress, SimulatedHost> running) {
+    SimulatedHost(
+            IpAddress address,
+            VirtualTime time,
+            RandomGenerator random,
+            Map<InetSocketAddress, SimulatedHost> running) {
         this.address = address;
         this.socket = new InetSocketAddress(address.toInetAddress(), SEED_NAME.getPort());
         this.time = time;
@@ -104,7 +108,8 @@ final class SimulatedHost implements Clock, Transport {
     }
 
     @Override
-    public void call(InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
+    public void call(
+            InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
         var isDone = new AtomicBoolean();
         Consumer<CallResult> once = result -> {
             if (!isDone.getAndSet(true)) {
@@ -114,7 +119,8 @@ final class SimulatedHost implements Clock, Transport {
         schedule(timeoutNanos, () -> once.accept(new CallResult.Failed("timed out")));
         deliver(to, peer -> {
             byte[] reply = Objects.requireNonNull(peer.receiver).call(socket, request);
-            CallResult result = reply == null ? new CallResult.Failed("closed") : new CallResult.Reply(Bytes.wrap(reply));
+            CallResult result =
+                    reply == null ? new CallResult.Failed("closed") : new CallResult.Reply(Bytes.wrap(reply));
             peer.deliver(socket, _ -> execute(() -> once.accept(wantsReply ? result : new CallResult.Sent())));
         });
     }

@@ -1,49 +1,48 @@
 package io.dunlin.compatibility.fleet;
 
-import io.dunlin.node.AccessPolicy;
-import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicReference;
+import io.dunlin.gossip.RowChange;
+import io.dunlin.gossip.SimulatedGossip;
+import io.dunlin.gossip.Table;
+import io.dunlin.gossip.TableWatcher;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Callers;
-import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.node.state.peers.GossipedPeers;
-import io.dunlin.node.state.services.GossipedPolicies;
-import java.util.HashMap;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.identity.Identity;
-import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.node.state.services.KnownServices;
-import java.util.List;
-import io.dunlin.vxlan.wire.MacAddress;
-import java.util.Map;
-import io.dunlin.node.state.services.NameInNetwork;
-import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.state.records.NodeRecord;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
+import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
-import io.dunlin.node.state.records.PolicyRecord;
-import java.util.Queue;
-import java.util.random.RandomGenerator;
-import io.dunlin.node.background.RejectionLog;
-import io.dunlin.gossip.RowChange;
 import io.dunlin.node.state.peers.RowConsumer;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.records.ServiceRole;
-import io.dunlin.node.ServiceSpec;
-import io.dunlin.gossip.SimulatedGossip;
-import io.dunlin.gossip.TableWatcher;
-import io.dunlin.vxlan.wire.Vni;
-import io.dunlin.lb.dns.ZoneSpec;
-import io.dunlin.node.Caller;
+import io.dunlin.node.state.services.GossipedPolicies;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
-import io.dunlin.gossip.Table;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's real gossip, routes, services, names, identities and rules, connected as in a node, but without its threads,
@@ -69,8 +68,11 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
     /** The program's last answer for each name, which it may keep using for any time. */
     final Map<String, IpAddress> resolved = new HashMap<>();
 
-    @Nullable EndpointRecord endpoint;
-    @Nullable ServiceRecord definition;
+    @Nullable
+    EndpointRecord endpoint;
+
+    @Nullable
+    ServiceRecord definition;
 
     private final Queue<Runnable> updates = new ArrayDeque<>();
 
@@ -84,8 +86,10 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         this.gossip = new SimulatedGossip(name, host, host, settings.random());
         var rejections = new RejectionLog(name);
         this.services = new KnownServices(name, host::nanoTime, rejections, new ErrorLog(name), () -> {}, () -> {});
-        this.peers = new GossipedPeers(name, new PeerVteps(host.address, host.address, PORT, PORT, rejections), rejections, services);
-        this.policies = new GossipedPolicies(name, VNI, (key, value) -> put(PolicyRecord.TABLE, key, Objects.requireNonNull(value)));
+        this.peers = new GossipedPeers(
+                name, new PeerVteps(host.address, host.address, PORT, PORT, rejections), rejections, services);
+        this.policies = new GossipedPolicies(
+                name, VNI, (key, value) -> put(PolicyRecord.TABLE, key, Objects.requireNonNull(value)));
     }
 
     abstract Optional<List<IpAddress>> choose(String holder);
@@ -126,7 +130,8 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         }
         if (definition == null) {
             Optional.ofNullable(services.definitions().oldest(NameInNetwork.of(VNI, service)))
-                    .or(() -> choose(HolderNames.ofVips(service)).map(vips -> new ServiceRecord(VNI, spec(vips), name, host.currentTimeMillis())))
+                    .or(() -> choose(HolderNames.ofVips(service))
+                            .map(vips -> new ServiceRecord(VNI, spec(vips), name, host.currentTimeMillis())))
                     .ifPresent(this::define);
         }
         if (endpoint == null || definition == null) {
@@ -196,14 +201,18 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
     }
 
     final Optional<IpAddress> resolve(String target) {
-        return Objects.requireNonNull(services.directory().get().zone(VNI.value())).addressesOf(target).flatMap(all -> all.stream().findFirst());
+        return Objects.requireNonNull(services.directory().get().zone(VNI.value()))
+                .addressesOf(target)
+                .flatMap(all -> all.stream().findFirst());
     }
 
     /** Returns whether this node sends to the address, and accepts from it, only as the other JVM's. */
     final boolean routes(IpAddress address, SimulatedJvm other) {
         return isTaken(address)
                 ? other.equals(this)
-                : other.endpoint != null && new Route.Remote(other.host.address, other.endpoint.mac()).equals(table.get().route(VNI.value(), address.high(), address.low()));
+                : other.endpoint != null
+                        && new Route.Remote(other.host.address, other.endpoint.mac())
+                                .equals(table.get().route(VNI.value(), address.high(), address.low()));
     }
 
     final Identity identityAt(IpAddress address) {
@@ -212,7 +221,8 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
 
     @Override
     public final boolean admits(IpAddress address) {
-        return subnet.contains(address) && !List.of(subnet.base(), subnet.address(1), subnet.last()).contains(address);
+        return subnet.contains(address)
+                && !List.of(subnet.base(), subnet.address(1), subnet.last()).contains(address);
     }
 
     @Override

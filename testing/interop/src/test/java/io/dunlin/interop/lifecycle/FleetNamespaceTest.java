@@ -1,23 +1,23 @@
 package io.dunlin.interop.lifecycle;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import io.dunlin.interop.lab.Child;
-import java.util.stream.Collectors;
-import java.nio.file.Files;
-import java.util.List;
-import io.dunlin.testkit.NamespaceLab;
-import java.nio.file.Path;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Puts five JVMs without a disk through faults and deployments, while all of them call three services. */
 @Tag("slow")
@@ -33,7 +33,11 @@ class FleetNamespaceTest {
     private String subnet = "";
     private int checks;
 
-    private enum Kind { AGENT, LIBRARY, RELEASED_LIBRARY }
+    private enum Kind {
+        AGENT,
+        LIBRARY,
+        RELEASED_LIBRARY
+    }
 
     private record Pod(String name, String service, Host host, Child process) {}
 
@@ -109,10 +113,12 @@ class FleetNamespaceTest {
         String tag = "check-" + ++checks;
         long begin = System.nanoTime();
         for (Pod client : running) {
-            client.process().send(running.stream()
-                    .filter(server -> !server.service().equals("db") || client.service().equals("api"))
-                    .map(Pod::name)
-                    .collect(Collectors.joining(" ", tag + " ", "")));
+            client.process()
+                    .send(running.stream()
+                            .filter(server -> !server.service().equals("db")
+                                    || client.service().equals("api"))
+                            .map(Pod::name)
+                            .collect(Collectors.joining(" ", tag + " ", "")));
         }
         running.forEach(client -> client.process().awaitLine(tag + " done"));
         System.out.println("all calls work " + (System.nanoTime() - begin) / 1_000_000 + " ms after " + event);
@@ -120,14 +126,24 @@ class FleetNamespaceTest {
     }
 
     private Pod start(String service, Kind kind) throws Exception {
-        Host host = hosts.stream().filter(each -> running.stream().noneMatch(pod -> pod.host().equals(each))).findFirst().orElseThrow();
+        Host host = hosts.stream()
+                .filter(each -> running.stream().noneMatch(pod -> pod.host().equals(each)))
+                .findFirst()
+                .orElseThrow();
         String name = service + "-" + all.size();
         String key = host.write("key-" + name, StartFailureTest.KEY).toString();
         List<String> seeds = hosts.stream().map(Host::address).toList();
         Jvm jvm = kind == Kind.AGENT
-                ? host.java(classPath(kind), Replica.class.getName(), name).agent("name=" + name + ",private,log=info,wait=90s,service=" + service + ",key-file=" + key
-                        + ",join=" + String.join(",join=", seeds) + (subnet.isEmpty() ? "" : ",subnet=" + subnet) + (service.equals("db") ? ",allow-from=api" : ""))
-                : host.java(classPath(kind), Replica.class.getName(), Stream.concat(Stream.of(name, key, subnet), seeds.stream()).toArray(String[]::new))
+                ? host.java(classPath(kind), Replica.class.getName(), name)
+                        .agent("name=" + name + ",private,log=info,wait=90s,service=" + service + ",key-file=" + key
+                                + ",join=" + String.join(",join=", seeds)
+                                + (subnet.isEmpty() ? "" : ",subnet=" + subnet)
+                                + (service.equals("db") ? ",allow-from=api" : ""))
+                : host.java(
+                                classPath(kind),
+                                Replica.class.getName(),
+                                Stream.concat(Stream.of(name, key, subnet), seeds.stream())
+                                        .toArray(String[]::new))
                         .options("--enable-native-access=ALL-UNNAMED");
         var pod = new Pod(name, service, host, jvm.label(name).start());
         running.add(pod);
@@ -143,12 +159,18 @@ class FleetNamespaceTest {
             }
         }
         entries.add(Path.of("../../cli/target/overlay-node.jar"));
-        entries.add(Path.of(Replica.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+        entries.add(Path.of(Replica.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI()));
         return entries;
     }
 
     private void cutOff(Host host) {
-        nft(host, "table inet cut { chain in { type filter hook input priority 0; iifname != lo drop; }; chain out { type filter hook output priority 0; oifname != lo drop; }; }");
+        nft(
+                host,
+                "table inet cut { chain in { type filter hook input priority 0; iifname != lo drop; }; chain out { type filter hook output priority 0; oifname != lo drop; }; }");
     }
 
     private void reconnect(Host host) {
@@ -160,6 +182,9 @@ class FleetNamespaceTest {
     }
 
     private static void signal(String name, Pod pod) {
-        Program.run(NamespaceLab.SHORT, List.of("kill", "-" + name, Long.toString(pod.process().pid()))).orFail();
+        Program.run(
+                        NamespaceLab.SHORT,
+                        List.of("kill", "-" + name, Long.toString(pod.process().pid())))
+                .orFail();
     }
 }

@@ -32,9 +32,7 @@ class HostSetupNamespaceTest {
                 .start();
 
         String address = web.awaitValue("ready as ");
-        assertThat(address)
-                .as("the first subnet that the host has no route to")
-                .startsWith("10.59.");
+        assertThat(address).as("the first subnet that the host has no route to").startsWith("10.59.");
         assertThat(web.output()).contains("without key-file", "join=" + a.address() + ":7946");
         assertThat(web.output().lines().filter(line -> line.contains("warning")))
                 .singleElement()

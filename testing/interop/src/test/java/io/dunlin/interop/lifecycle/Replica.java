@@ -1,25 +1,25 @@
 package io.dunlin.interop.lifecycle;
 
-import java.util.Arrays;
+import io.dunlin.overlay.Overlay;
 import java.io.BufferedReader;
-import java.util.concurrent.ConcurrentHashMap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.time.Duration;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.io.InputStreamReader;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import java.net.ServerSocket;
-import javax.net.ServerSocketFactory;
-import java.util.Set;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import io.dunlin.overlay.Overlay;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ServerSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend that answers with its name, and keeps calling the services web, api and db. Its name is that of its service,
@@ -39,7 +39,8 @@ public final class Replica {
     public static void main(String[] arguments) throws IOException {
         String name = arguments[0];
         Overlay overlay = arguments.length == 1 ? null : join(arguments);
-        ServerSocket listener = (overlay == null ? ServerSocketFactory.getDefault() : overlay.serverSocketFactory()).createServerSocket(PORT);
+        ServerSocket listener = (overlay == null ? ServerSocketFactory.getDefault() : overlay.serverSocketFactory())
+                .createServerSocket(PORT);
         Set<String> awaited = ConcurrentHashMap.newKeySet();
         repeat(0, () -> {
             try (Socket client = listener.accept()) {
@@ -76,8 +77,11 @@ public final class Replica {
 
     private static Overlay join(String[] arguments) throws IOException {
         String service = arguments[0].substring(0, arguments[0].indexOf('-'));
-        Overlay.Builder builder = Overlay.named(arguments[0]).service(service).keyFile(Path.of(arguments[1]))
-                .timeout(Duration.ofSeconds(90)).join(Arrays.copyOfRange(arguments, 3, arguments.length));
+        Overlay.Builder builder = Overlay.named(arguments[0])
+                .service(service)
+                .keyFile(Path.of(arguments[1]))
+                .timeout(Duration.ofSeconds(90))
+                .join(Arrays.copyOfRange(arguments, 3, arguments.length));
         if (!arguments[2].isEmpty()) {
             builder.subnet(arguments[2]);
         }
@@ -85,8 +89,11 @@ public final class Replica {
     }
 
     private static String call(@Nullable Overlay overlay, String service) throws IOException {
-        InetAddress address = overlay == null ? InetAddress.getByName(service + ".overlay") : overlay.resolve(service).get(0);
-        try (Socket socket = overlay == null ? new Socket() : overlay.socketFactory().createSocket()) {
+        InetAddress address = overlay == null
+                ? InetAddress.getByName(service + ".overlay")
+                : overlay.resolve(service).get(0);
+        try (Socket socket =
+                overlay == null ? new Socket() : overlay.socketFactory().createSocket()) {
             socket.connect(new InetSocketAddress(address, PORT), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             return new DataInputStream(socket.getInputStream()).readUTF();
@@ -105,7 +112,7 @@ public final class Replica {
                     LockSupport.parkNanos(pauseNanos);
                 } catch (IOException e) {
                     FAILURES.add(e.toString()); // Calls may fail during a fault. The test checks that they recover.
-LockSupport.parkNanos(PAUSE_NANOS);
+                    LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
         });
