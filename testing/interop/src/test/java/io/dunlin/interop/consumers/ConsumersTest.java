@@ -71,8 +71,8 @@ class ConsumersTest {
                         "snakeyaml-2.4",
                         "caffeine-3.2.4",
                         "micrometer-core-1.15.12",
-                        "bcpkix-jdk18on-1.86",
-                        "bcprov-jdk18on-1.86",
+                        "bcpkix-jdk18on-1.87",
+                        "bcprov-jdk18on-1.87",
                         "slf4j-api-2.0.18");
     }
 
@@ -88,8 +88,8 @@ class ConsumersTest {
                         "snakeyaml-2.7",
                         "caffeine-3.3.1",
                         "micrometer-core-1.18.0",
-                        "bcpkix-jdk18on-1.86",
-                        "bcprov-jdk18on-1.86",
+                        "bcpkix-jdk18on-1.87",
+                        "bcprov-jdk18on-1.87",
                         "slf4j-api-2.0.20");
     }
 
@@ -115,7 +115,7 @@ class ConsumersTest {
                         "jackson-databind-2.12.7",
                         "jackson-dataformat-yaml-2.12.7",
                         "snakeyaml-1.27",
-                        "netty-transport-4.2.18.Final",
+                        "netty-transport-4.2.22.Final",
                         "caffeine-3.1.8",
                         "micrometer-core-1.12.13",
                         "bcpkix-jdk18on-1.78.1",
