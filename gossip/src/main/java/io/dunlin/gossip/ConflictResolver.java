@@ -4,20 +4,25 @@ import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message.Alive;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.Ping;
+import io.dunlin.gossip.wire.Message.State;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves conflicting views of a member's address. HashiCorp's memberlist leaves such a conflict unresolved until the
  * member has been dead for long enough. For example, if one host changes its address while another is partitioned, the
- * two hosts reject each other's messages afterwards. Two cases are handled:
+ * two hosts reject each other's messages afterwards. Three cases are handled:
  * <ul>
  *   <li>A member is announced at a new address. Its old address is pinged. If the member responds there, it keeps its
  *       name; otherwise the announcement is accepted.
  *   <li>A peer reports a member as suspect or dead, but knows only an older incarnation and hence not the new address.
  *       That peer is sent the member's current state.
+ *   <li>A newer process announces this member's own name. It is pinged, and counts as the {@link #successor} for as long
+ *       as it responds.
  * </ul>
  */
 final class ConflictResolver {
@@ -35,6 +40,7 @@ final class ConflictResolver {
     private final StreamPings streamPings;
     private final DropCounters drops;
     private final Map<String, AddressCheck> pendingChecks = new HashMap<>();
+    private volatile @Nullable InetSocketAddress successor;
 
     ConflictResolver(
             Profile profile,
@@ -65,8 +71,31 @@ final class ConflictResolver {
      * @param accept applies the announcement; called if the old address does not respond
      */
     void checkAddressChange(NodeState known, Alive announcement, Consumer<Alive> accept) {
+        check(
+                known,
+                () -> drops.count(DropReason.NAME_CONFLICT, known.name() + " at " + announcement.address(), null),
+                () -> accept.accept(announcement));
+    }
+
+    /** Pings a newer process that has this member's name, until it no longer responds. */
+    void followSuccessor(NodeState other) {
+        check(
+                other,
+                () -> {
+                    successor = other.address();
+                    followSuccessor(other);
+                },
+                () -> successor = null);
+    }
+
+    /** Returns the address of a newer process that has this member's name, and responds. Thread-safe. */
+    Optional<InetSocketAddress> successor() {
+        return Optional.ofNullable(successor);
+    }
+
+    private void check(NodeState known, Runnable ifAnswered, Runnable ifSilent) {
         if (pendingChecks.size() < MAX_PENDING_CHECKS && !acks.isFull() && !pendingChecks.containsKey(known.name())) {
-            var check = new AddressCheck(known, announcement, accept);
+            var check = new AddressCheck(known, ifAnswered, ifSilent);
             pendingChecks.put(known.name(), check);
             check.start();
         }
@@ -86,20 +115,24 @@ final class ConflictResolver {
 
     private final class AddressCheck implements PendingAcks.Waiter {
         private final NodeState known;
-        private final Alive announcement;
-        private final Consumer<Alive> accept;
+        private final Runnable ifAnswered;
+        private final Runnable ifSilent;
         private final long sequence;
         private boolean isAnswered;
 
-        AddressCheck(NodeState known, Alive announcement, Consumer<Alive> accept) {
+        AddressCheck(NodeState known, Runnable ifAnswered, Runnable ifSilent) {
             this.known = known;
-            this.announcement = announcement;
-            this.accept = accept;
+            this.ifAnswered = ifAnswered;
+            this.ifSilent = ifSilent;
             this.sequence = acks.register(this);
         }
 
         void start() {
-            long length = health.scale(profile.probeInterval());
+            // An address that has already failed a probe gets no extra time, for its silence has lowered the local
+            // health.
+            long length = known.state() == State.ALIVE
+                    ? health.scale(profile.probeInterval())
+                    : profile.probeInterval().toNanos();
             long end = clock.nanoTime() + length;
             ping();
             clock.schedule(length / 2, this::ping);
@@ -121,11 +154,12 @@ final class ConflictResolver {
         private void end(long due) {
             acks.unregister(sequence);
             pendingChecks.remove(known.name());
-            InetSocketAddress there = announcement.address();
             if (isAnswered) {
-                drops.count(DropReason.NAME_CONFLICT, known.name() + " at " + there, null);
-            } else if (!pauses.wasPaused(due)) {
-                accept.accept(announcement);
+                ifAnswered.run();
+            } else if (pauses.wasPaused(due)) {
+                check(known, ifAnswered, ifSilent); // The answer may be waiting in the socket.
+            } else {
+                ifSilent.run();
             }
         }
     }

@@ -263,6 +263,15 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
+     * Returns the address of a newer process that has this member's name, for as long as that process responds. A member
+     * can be replaced in this way while it is paused or partitioned. It should then stop, because its peers know only one
+     * address for each name.
+     */
+    public Optional<InetSocketAddress> successor() {
+        return protocol.conflicts().successor();
+    }
+
+    /**
      * Returns all known members, including this one, in no particular order. Members that failed or left are included
      * until they are purged.
      */

@@ -147,7 +147,7 @@ final class Protocol {
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
     }
 
-    private ConflictResolver conflicts() {
+    ConflictResolver conflicts() {
         return conflicts;
     }
 

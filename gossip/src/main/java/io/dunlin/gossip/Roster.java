@@ -112,8 +112,7 @@ final class Roster {
         switch (MergeRules.alive(known, alive, isSelf(name), hasMoved || reclaimable(known))) {
             case ALIVE -> {
                 suspicions.cancel(name);
-                var state = new NodeState(
-                        name, alive.address(), alive.meta(), alive.incarnation(), State.ALIVE, alive.versions());
+                NodeState state = stateOf(alive);
                 store(state);
                 broadcasts(name, MessageCodec.encode(alive));
                 notifyAlive(known, state);
@@ -130,6 +129,9 @@ final class Roster {
                     }
                 } else {
                     drops.count(DropReason.NAME_CONFLICT, name + " at " + alive.address(), from);
+                    if (isSelf(name) && alive.incarnation() >= incarnation) {
+                        conflicts.get().followSuccessor(stateOf(alive));
+                    }
                 }
             }
             case IGNORE, SUSPECT, CONFIRM, GONE -> {}
@@ -395,6 +397,11 @@ final class Roster {
             throw new IllegalStateException("the roster has not been started");
         }
         return self;
+    }
+
+    private static NodeState stateOf(Alive alive) {
+        return new NodeState(
+                alive.node(), alive.address(), alive.meta(), alive.incarnation(), State.ALIVE, alive.versions());
     }
 
     private static NodeState with(@Nullable NodeState known, long incarnation, State state) {

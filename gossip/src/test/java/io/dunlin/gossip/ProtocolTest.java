@@ -235,6 +235,36 @@ class ProtocolTest {
     }
 
     @Test
+    void aNewerProcessWithTheOwnNameIsTheSuccessorWhileItResponds() {
+        var other = new Peer(cluster, 101).thatAcknowledges();
+        long own = known(node.name).incarnation();
+        other.introduce(node, node.name, own - 1);
+        new Peer(cluster, 102).introduce(node, node.name, own + 1);
+        cluster.pass(A_PROBE);
+        assertThat(node.protocol.conflicts().successor()).isEmpty();
+
+        other.introduce(node, node.name, own + 1);
+        cluster.pass(A_PROBE.multipliedBy(10));
+        assertThat(node.protocol.conflicts().successor()).contains(other.address());
+
+        cluster.network().setLoss((_, _) -> 1);
+        cluster.pass(A_PROBE.multipliedBy(2));
+        assertThat(node.protocol.conflicts().successor()).isEmpty();
+    }
+
+    @Test
+    void aFailedMemberIsReplacedWithinOneProbeAlthoughItHasLoweredTheLocalHealth() {
+        var other = new Peer(cluster, 101).thatAcknowledges();
+        new Peer(cluster, 102).introduce(node, "peer", 5);
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(known("peer").state()).isEqualTo(State.DEAD);
+
+        other.introduce(node, "peer", 6);
+        cluster.pass(A_PROBE);
+        assertThat(known("peer").address()).isEqualTo(other.address());
+    }
+
+    @Test
     void newAddressIsAcceptedIfTheOldOneDoesNotRespond() {
         var other = new Peer(cluster, 101).thatAcknowledges();
         var silent = new Peer(cluster, 102);

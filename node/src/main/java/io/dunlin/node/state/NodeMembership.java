@@ -111,11 +111,19 @@ public final class NodeMembership {
         return lock.await(condition, timeout);
     }
 
-    /** Reports a node that is split from its seeds. A swarm has its own check for this. */
+    /** Reports a node that has been replaced, or is split from its seeds. A swarm has its own checks for these. */
     public List<Problem> joinProblems() {
         ClusterMember self = member;
         if (self == null || managers != null) {
             return List.of();
+        }
+        Optional<String> successor = self.successor();
+        if (successor.isPresent()) {
+            return List.of(new Problem(
+                    Problem.FATAL,
+                    "this node",
+                    "a newer node at " + successor.get()
+                            + " has the same name: stop this one, or give it another name"));
         }
         String cause = self.members() > 1
                 ? "the cluster may be split, because it cannot reach a seed: "

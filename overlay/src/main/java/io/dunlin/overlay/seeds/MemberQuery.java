@@ -22,6 +22,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Asks a gossip member questions without joining its cluster. A node that joined under a name in use would overwrite
@@ -72,9 +73,13 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
      * @param overdue runs if the response is late, after which the wait continues
      */
     Answer members(InetSocketAddress seed, Runnable overdue) {
+        BooleanSupplier waitsOn = () -> {
+            overdue.run();
+            return true;
+        };
         try (Socket socket = connect(seed)) {
             try {
-                return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY), overdue)
+                return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY), waitsOn)
                                 instanceof Message.PushPull state
                         ? new Answer.Members(seed, socket.getLocalAddress(), state.nodes())
                         : new Answer.Silent();
@@ -88,13 +93,13 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         }
     }
 
-    /** Returns whether the member responds at its address. A process with another name ignores the ping. */
+    /** Returns whether the member responds in time at its address. A process with another name ignores the ping. */
     boolean isRunning(Message.NodeState member) {
         if (StandInAddress.is(IpAddress.of(member.address().getAddress()).high())) {
             return member.state() == Message.State.ALIVE; // It cannot be dialed, so only the other members can tell.
         }
         try (Socket socket = connect(member.address())) {
-            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN), () -> {})
+            return call(socket, new Message.Ping(1, member.name(), Message.Source.UNKNOWN), () -> false)
                     instanceof Message.Ack;
         } catch (IOException | ProtocolException _) {
             return false;
@@ -115,7 +120,7 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         }
     }
 
-    private static InputStream awaitResponse(Socket socket, Runnable overdue) throws IOException {
+    private static InputStream awaitResponse(Socket socket, BooleanSupplier waitsOn) throws IOException {
         var in = new PushbackInputStream(socket.getInputStream());
         socket.setSoTimeout(OVERDUE_MILLIS);
         try {
@@ -123,18 +128,22 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
             if (first >= 0) {
                 in.unread(first);
             }
-        } catch (SocketTimeoutException _) {
-            overdue.run();
+        } catch (SocketTimeoutException e) {
+            if (!waitsOn.getAsBoolean()) {
+                throw e;
+            }
         }
         socket.setSoTimeout(READ_MILLIS);
         return in;
     }
 
-    private Message call(Socket socket, Message request, Runnable overdue) throws IOException, ProtocolException {
+    /** Sends a request, and asks {@code waitsOn} whether to keep waiting if the response is overdue. */
+    private Message call(Socket socket, Message request, BooleanSupplier waitsOn)
+            throws IOException, ProtocolException {
         StreamCodec codec = new StreamCodec(config.label(), config.keyRing(), false, new SecureRandom())
                 .withHeap(Runtime.getRuntime().maxMemory());
         socket.getOutputStream().write(codec.encode(request));
-        InputStream in = awaitResponse(socket, overdue);
+        InputStream in = awaitResponse(socket, waitsOn);
         StreamFramer framer = codec.newFramer();
         var buffer = new byte[FIRST_BUFFER];
         int filled = 0;

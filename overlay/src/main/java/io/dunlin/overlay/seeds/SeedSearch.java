@@ -191,11 +191,14 @@ public final class SeedSearch {
         for (Reply failure : failures) {
             HostPort seed = failure.target().seed();
             Answer answer = failure.answer();
+            InetAddress address = failure.target().address();
+            String where = address != null && seed.address().isUnresolved() ? address.getHostAddress() + ": " : "";
             String keyRefused = settings.wording().keyRefused(seed, config.keyRing() != null);
             if (answer instanceof Answer.Unreachable(String reason)) {
-                reasons.add(seed + " (" + reason + ")");
+                reasons.add(seed + " (" + where + reason + ")");
             } else if (answer instanceof Answer.Unresponsive) {
-                reasons.add(seed + " (connected, but no response: the member may be paused or overloaded)");
+                reasons.add(
+                        seed + " (" + where + "connected, but no response: the member may be paused or overloaded)");
             } else if (!(answer instanceof Answer.Silent)) {
                 return failIfRepeated(
                         answer instanceof Answer.Swarm ? settings.wording().swarmFound(seed) : keyRefused);
@@ -301,6 +304,7 @@ public final class SeedSearch {
         for (Message.NodeState member : members.all()) {
             if (member.name().equals(config.name())
                     && member.state() != Message.State.LEFT
+                    && member.state() != Message.State.DEAD
                     && query.isRunning(member)) {
                 return awaitRemedy(
                         "the name \"" + config.name() + "\" is in use by the node at " + HostPort.text(member.address())

@@ -14,6 +14,7 @@ import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.Routing;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -430,6 +431,11 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns why the seeds could not be joined, for as long as this member knows no other. */
     public List<String> seedErrors() {
         return gossip.seedErrors();
+    }
+
+    /** Returns the gossip address of a newer node that has this node's name. */
+    public Optional<String> successor() {
+        return gossip.successor().map(HostPort::text);
     }
 
     /** Returns the number of alive or suspected members, including this one. */
