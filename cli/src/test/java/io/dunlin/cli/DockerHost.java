@@ -295,7 +295,10 @@ final class DockerHost implements AutoCloseable {
     private static void kill(@Nullable Process process) {
         // With --pid, nsenter runs the program as its child. The program's own children keep running.
         if (process != null) {
-            process.children().forEach(ProcessHandle::destroyForcibly);
+            List<ProcessHandle> programs = process.children().toList();
+            programs.forEach(ProcessHandle::destroyForcibly);
+            // Like a supervisor, wait until the program has released its ports and devices.
+            Await.await(() -> programs.stream().noneMatch(ProcessHandle::isAlive));
             process.destroyForcibly().onExit().join();
         }
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -283,6 +284,24 @@ class SharedAddressTest {
         assertThatThrownBy(() -> start(config("b", SHARED)))
                 .hasMessageContaining(
                         "is already running on " + b.gossipAddress().orElseThrow());
+    }
+
+    @Test
+    void aNodeGetsThePortOfAProcessThatIsStillExiting() throws Exception {
+        var dying = new ServerSocket(GossipConfig.DEFAULT_PORT, 1, InetAddress.getByName(SHARED));
+        var exit = new FutureTask<>(() -> {
+            try (var _ = dying.accept()) {
+                dying.close();
+                return true;
+            }
+        });
+        Thread.ofPlatform().start(exit);
+        try {
+            assertThat(start(config("a", SHARED)).gossipAddress().orElseThrow()).hasToString(SHARED + ":7946");
+            assertThat(exit.get()).isTrue();
+        } finally {
+            dying.close();
+        }
     }
 
     @Test

@@ -153,7 +153,9 @@ final class NodeCluster {
                                 + ": stop it, or give this node another name",
                         e);
             }
-            throw e;
+            // A killed process keeps its ports while the kernel removes its devices, and the probe has waited for that.
+            // On another port, a restarted seed would never be found.
+            return env.platform().startGossip(config, listener, routing);
         }
     }
 
