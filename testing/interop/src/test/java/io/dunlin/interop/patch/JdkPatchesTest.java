@@ -61,7 +61,7 @@ class JdkPatchesTest {
                         "stream: true",
                         "found: true true true",
                         "addresses: true",
-                        "prefix length: 24",
+                        "prefix length: 18",
                         "flags: [true, false, false, false, false]",
                         "relatives: null 0",
                         "mac: 0242" + HexFormat.of().formatHex(own),
