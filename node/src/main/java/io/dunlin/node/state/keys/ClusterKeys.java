@@ -450,7 +450,12 @@ public final class ClusterKeys {
                 isRingSaved = true;
             } catch (IOException e) {
                 isRingSaved = false;
-                errors.record("cannot save the key ring", e);
+                if (Thread.interrupted()) {
+                    saveRing(ring); // The interrupt from stop() has closed the file, and there will be no next tick.
+                    Thread.currentThread().interrupt();
+                } else {
+                    errors.record("cannot save the key ring", e);
+                }
             }
         }
     }

@@ -424,6 +424,19 @@ class ClusterKeysTest {
     }
 
     @Test
+    void theInterruptOfAClosingNodeDoesNotAbortTheWriteOfTheRing(@TempDir Path directory) throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT.ringFile(directory.resolve("ring"))));
+        Thread.currentThread().interrupt();
+        try {
+            pass(A_MINUTE);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(node("a").errors.snapshot()).isEmpty();
+        assertThat(directory.resolve("ring")).isNotEmptyFile();
+    }
+
+    @Test
     void gossipKeysAreRestoredFromTheFile(@TempDir Path directory) throws IOException {
         KeysConfig kept = KeysConfig.DEFAULT.ringFile(directory.resolve("ring"));
         nodes.put("a", new TestNode("a", kept));
