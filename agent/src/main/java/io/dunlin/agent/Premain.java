@@ -16,13 +16,20 @@ public final class Premain {
     /** The options of the first {@code -javaagent} flag that named this agent. The JVM runs agents one at a time. */
     private static final Set<String> FIRST_OPTIONS = new HashSet<>();
 
+    /** The tools that run from the class path: JShell's second JVM, and Dunlin's command line. */
+    private static final String TOOLS = "jdk\\.jshell\\.[\\w.]+|io\\.dunlin\\.cli\\.\\w+|\\S*overlay-node\\.jar";
+
+    /** These parts of the JDK run the user's source file or are servers, and would be exposed without the agent. */
+    private static final String JDK_PROGRAMS =
+            "(jdk\\.httpserver|java\\.rmi|jdk\\.jstatd)/.*|jdk\\.compiler/.*\\.launcher\\..*";
+
     private Premain() {}
 
     /** Returns when the JVM is on the overlay, or exits. An exception from this method would abort the JVM. */
     public static void premain(String flag, Instrumentation instrumentation) {
         String options = flag == null ? "" : flag;
         String version = System.getProperty("java.specification.version", "unknown");
-        if (isInheritedByCommandLine()) {
+        if (isInherited() && isTool()) {
             return;
         }
         if (!isSupported(version)) {
@@ -55,12 +62,20 @@ public final class Premain {
         }
     }
 
-    /** A shell that sets the agent for every JVM also passes it to {@code overlay-node status}, which needs no node. */
-    private static boolean isInheritedByCommandLine() {
-        String inherited = System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
-        return inherited.contains("-javaagent:")
-                && System.getProperty("sun.java.command", "")
-                        .matches("(?s)(io\\.dunlin\\.cli\\.\\w+|\\S*overlay-node\\.jar)( .*)?");
+    /** A container or a shell that sets the agent for every JVM also passes it to tools, which need no node. */
+    private static boolean isInherited() {
+        return (System.getenv("JAVA_TOOL_OPTIONS") + System.getenv("JDK_JAVA_OPTIONS") + System.getenv("_JAVA_OPTIONS"))
+                .contains("-javaagent:");
+    }
+
+    private static boolean isTool() {
+        String main = System.getProperty("sun.java.command", "").split(" ", 2)[0];
+        if (main.isEmpty()) {
+            // This is "java -version", unless a native program has created the JVM.
+            return "SUN_STANDARD".equals(System.getProperty("sun.java.launcher"));
+        }
+        String module = System.getProperty("jdk.module.main", "");
+        return module.startsWith("jdk.") || module.startsWith("java.") ? !main.matches(JDK_PROGRAMS) : main.matches(TOOLS);
     }
 
     private static boolean isSupported(String version) {

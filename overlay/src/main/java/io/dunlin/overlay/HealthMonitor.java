@@ -1,7 +1,6 @@
 package io.dunlin.overlay;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.RestartingLoop;
@@ -40,20 +39,12 @@ final class HealthMonitor {
         }
         return new OverlayHealth(
                 attached.node().health().problems(),
-                service.map(this::isBackendOf).orElse(true),
+                service.map(attached::isBackendOf).orElse(true),
                 address);
     }
 
     private boolean isClosed() {
         return attached.endpoint().socketHost().isClosed();
-    }
-
-    private boolean isBackendOf(String name) {
-        return attached.network().services().status(name).stream()
-                .flatMap(status -> status.backends().stream())
-                .anyMatch(backend -> backend.state() == Backend.State.HEALTHY
-                        && backend.node().equals(attached.node().name())
-                        && backend.name().equals(attached.endpoint().spec().name()));
     }
 
     Closeable watch(Consumer<OverlayHealth> listener) {

@@ -86,12 +86,12 @@ record AgentControl(
     }
 
     private List<Route> routes(RouteTable nodeRoutes, Path path) {
-        boolean hasMetrics = modules.test("jdk.management");
+        boolean hasMetrics = modules.test(AgentStatus.METRICS_MODULE);
         var routes = new ArrayList<Route>();
         var withoutSwarm = new SwarmHost(node.name(), path, this, Console::info);
         for (Route route : Routes.forHost(withoutSwarm).and(nodeRoutes).all()) {
             if (route.name().equals("metrics") && !hasMetrics) {
-                routes.add(refused(route, "metrics need the module jdk.management, which this Java runtime lacks"));
+                routes.add(refused(route, AgentStatus.NO_METRICS));
             } else if (route.kind() == Operation.Kind.QUERY || HARMLESS.contains(route.name())) {
                 routes.add(route);
             } else {

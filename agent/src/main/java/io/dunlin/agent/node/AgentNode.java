@@ -37,7 +37,6 @@ import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
-import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -103,6 +102,9 @@ public final class AgentNode {
         var started = new Member(settings(file, wanted.spec().name()), wanted, progress);
         resources.add(started);
         member = started;
+        if (options.statusPort().isPresent()) {
+            new AgentStatus(started, modules).open(options.statusPort().get());
+        }
 
         Member.Attached parts = started.attach((node, setup, own, loop) -> {
             warnIfOpen(node);
@@ -132,7 +134,7 @@ public final class AgentNode {
                 options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
-                options.advertise().map(NodeTuning.NONE::advertise).orElse(NodeTuning.NONE),
+                options.tuning(),
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),

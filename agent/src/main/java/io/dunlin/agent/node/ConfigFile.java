@@ -30,6 +30,10 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
      */
     static ConfigFile read(Path path, AgentOptions options) {
         NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.read(path));
+        if (options.statusPort().isPresent()) {
+            int port = options.statusPort().get().port();
+            plan = plan.options(plan.options().gateway(plan.options().gateway().closeHostPort(port)));
+        }
         plan.warnings().forEach(Console::warn);
         if (plan.docker().isPresent()) {
             throw new BadInput(

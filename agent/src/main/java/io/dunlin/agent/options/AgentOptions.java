@@ -8,6 +8,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.overlay.settings.NetworkSettings;
+import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ import java.util.Optional;
  * @param config the node's configuration file
  * @param address the underlay address or interface, with the gossip port or 0
  * @param advertise the IP address that other nodes send to, if the ports are forwarded from there
+ * @param dataPathPort the UDP port of the cluster's data path
+ * @param statusPort where to serve the probes and metrics on the host's network
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param host how the JVM uses the host's networks
  * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
@@ -53,6 +56,8 @@ public record AgentOptions(
         Optional<Path> config,
         Optional<HostPort> address,
         Optional<String> advertise,
+        Optional<Integer> dataPathPort,
+        Optional<HostPort> statusPort,
         List<Cidr> subnets,
         HostPolicy host,
         Duration timeout,
@@ -81,6 +86,8 @@ public record AgentOptions(
                 values.one(Option.CONFIG, AgentOptions::path),
                 values.one(Option.ADDRESS, MemberValues::address),
                 values.one(Option.ADVERTISE, MemberValues::advertise),
+                values.one(Option.DATA_PATH_PORT, HostOptions::port),
+                values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
                 values.all(Option.SUBNET, Cidr::parse),
                 host,
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
@@ -92,7 +99,7 @@ public record AgentOptions(
     private void checkCombination(OptionValues values) {
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
-            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.ADVERTISE, Option.SUBNET);
+            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.ADVERTISE, Option.DATA_PATH_PORT, Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }
@@ -103,6 +110,7 @@ public record AgentOptions(
                     Option.TOKEN_FILE,
                     "a swarm's managers decide this",
                     Option.KEY_FILE,
+                    Option.DATA_PATH_PORT,
                     Option.SUBNET,
                     Option.ALLOW_FROM);
         }
@@ -132,6 +140,12 @@ public record AgentOptions(
         return new NetworkSettings(networkName, subnets, isEncrypted, hasMulticast);
     }
 
+    /** Returns the options' changes to the configuration of the node. */
+    public NodeTuning tuning() {
+        NodeTuning tuning = dataPathPort.isPresent() ? NodeTuning.NONE.port(dataPathPort.get()) : NodeTuning.NONE;
+        return advertise.map(tuning::advertise).orElse(tuning);
+    }
+
     /** Returns whether the start may have to look up a host name. */
     public boolean mayNameHosts() {
         return config.isPresent()
@@ -150,6 +164,17 @@ public record AgentOptions(
                         values.source(option) + " cannot be combined with " + values.source(given) + ": " + advice);
             }
         }
+    }
+
+    private static HostPort listenAddress(String text) {
+        if (!text.contains(":")) {
+            return new HostPort("0.0.0.0", HostOptions.port(text));
+        }
+        HostPort listen = TypedAddress.parse(text, 0);
+        if (listen.port() == 0 || listen.address().isUnresolved()) {
+            throw new IllegalArgumentException("invalid address \"" + text + "\": expected PORT or IP:PORT");
+        }
+        return listen;
     }
 
     private static Path secretFile(String text) {

@@ -35,7 +35,7 @@ final class HostOptions {
         return new HostPolicy(isPrivate, wildcard, Set.copyOf(ports));
     }
 
-    private static int port(String text) {
+    static int port(String text) {
         int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException("invalid port \"" + text + "\": expected 1 to " + MAX_PORT);

@@ -17,6 +17,9 @@ import java.util.TreeSet;
 public final class IgnoredSettings {
     private static final String PREFIX = "dunlin";
 
+    /** What a user of the daemon's setting {@code metrics} would try. */
+    private static final String METRICS = "DUNLIN_METRICS";
+
     /** An empty variable counts as unset, which for these options can remove a protection. */
     private static final List<Option> SECURITY_OPTIONS = List.of(
             Option.PRIVATE,
@@ -44,6 +47,10 @@ public final class IgnoredSettings {
                 warnings.add(option.variable() + " is empty, so this JVM runs without " + option.key()
                         + ": give the variable a value, or unset it");
             }
+        }
+        if (environment.containsKey(METRICS)) {
+            warnings.add("the environment variable " + METRICS + " is ignored: use " + Option.STATUS_PORT.variable()
+                    + ", which serves /metrics");
         }
         for (String variable : new TreeSet<>(environment.keySet())) {
             // A variable with the exact prefix is an option, has been rejected as a misspelling, or is unrelated.

@@ -21,6 +21,8 @@ enum Option {
     CONFIG("node.yaml"),
     ADDRESS("192.168.39.1"),
     ADVERTISE("192.168.39.1"),
+    DATA_PATH_PORT("4790"),
+    STATUS_PORT("9464"),
     SUBNET("10.1.0.0/24"),
     LISTEN("overlay"),
     WAIT("30s"),

@@ -38,7 +38,10 @@ final class OptionValues {
         for (Option option : Option.values()) {
             String text = environment.getOrDefault(option.variable(), "").strip();
             List<String> given = option.isRepeatable() || text.isEmpty() ? words(text) : List.of(text);
-            if (!given.isEmpty() && !has(option)) {
+            // For a Service named dunlin-status, Kubernetes sets DUNLIN_STATUS_PORT=tcp://IP:PORT in every pod.
+            boolean isServiceLink =
+                    option.name().endsWith("_PORT") && (text.startsWith("tcp://") || text.startsWith("udp://"));
+            if (!given.isEmpty() && !isServiceLink && !has(option)) {
                 values.put(option, given);
                 fromEnvironment.add(option);
             }
@@ -77,6 +80,7 @@ final class OptionValues {
         return switch (similar) {
             case LABEL -> !name.startsWith(Option.LABEL.name());
             case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
+            case DATA_PATH_PORT, STATUS_PORT -> similar.name().startsWith(name + "_");
             default -> false;
         };
     }

@@ -15,7 +15,7 @@ import java.util.Map;
  */
 public record HttpResponse(HttpStatus status, String contentType, Map<String, String> headers, String body) {
     public static final String JSON = "application/json";
-    private static final String TEXT = "text/plain; charset=utf-8";
+    public static final String TEXT = "text/plain; charset=utf-8";
 
     public static HttpResponse ok(String contentType, String body) {
         return new HttpResponse(HttpStatus.OK, contentType, Map.of(), body);

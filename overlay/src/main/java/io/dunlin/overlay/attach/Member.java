@@ -5,6 +5,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.lb.Backend;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -86,6 +87,9 @@ public final class Member implements Closeable {
     private final Resources resources = new Resources();
 
     private volatile @Nullable Attachment attachment;
+    private volatile @Nullable Attached running;
+    private volatile long runningSinceNanos;
+    private volatile boolean isDraining;
 
     /** Opens the networks of a node that has just started. */
     public interface Networks {
@@ -114,7 +118,17 @@ public final class Member implements Closeable {
             OverlayNetwork network,
             Endpoint endpoint,
             Optional<SwarmMembership> membership,
-            Optional<SwarmAgent> swarm) {}
+            Optional<SwarmAgent> swarm) {
+
+        /** Returns whether the endpoint receives new connections to the service. */
+        public boolean isBackendOf(String service) {
+            return network.services().status(service).stream()
+                    .flatMap(status -> status.backends().stream())
+                    .anyMatch(backend -> backend.state() == Backend.State.HEALTHY
+                            && backend.node().equals(node.name())
+                            && backend.name().equals(endpoint.spec().name()));
+        }
+    }
 
     public Member(JoinSettings settings, EndpointSettings wanted, Progress progress) {
         this.settings = settings;
@@ -217,6 +231,31 @@ public final class Member implements Closeable {
             }
         }
         logStart(attached);
+        runningSinceNanos = System.nanoTime();
+        running = attached;
+    }
+
+    /** Returns the member's parts, once it has taken all steps. */
+    public Optional<Attached> running() {
+        return Optional.ofNullable(running);
+    }
+
+    /** Returns why the program should fail a readiness probe. Only one with a service has to listen. */
+    public Optional<String> whyNotReady() {
+        Attached parts = running;
+        String service = wanted.spec().service();
+        if (parts == null) {
+            return Optional.of("joining the cluster");
+        }
+        if (isDraining) {
+            return Optional.of("draining");
+        }
+        if (service != null && !ServiceBackend.isListening(parts.endpoint().socketHost(), runningSinceNanos)) {
+            return Optional.of("the application does not listen on the overlay");
+        }
+        return service == null || parts.isBackendOf(service)
+                ? Optional.empty()
+                : Optional.of("not a healthy backend of service " + service);
     }
 
     private static void logStart(Attached attached) {
@@ -343,6 +382,7 @@ public final class Member implements Closeable {
 
     /** Stops new connections to the program's service from reaching it. Existing connections continue. */
     public void drainService() {
+        isDraining = true;
         Attachment current = attachment;
         if (current != null) {
             current.drainService();

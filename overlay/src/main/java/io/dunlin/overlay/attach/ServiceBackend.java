@@ -71,7 +71,7 @@ final class ServiceBackend {
         }
     }
 
-    private static boolean isListening(SocketHost sockets, long begin) {
+    static boolean isListening(SocketHost sockets, long begin) {
         int limit = System.nanoTime() - begin < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
         return sockets.withTcp(TcpStack::hasListeners) || sockets.withUdp(udp -> udp.hasBoundPortBelow(limit));
     }

@@ -7,8 +7,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -80,21 +78,18 @@ public final class JoinTokenText {
 
     /** Returns a warning if every user can read the file, and can therefore join the swarm. */
     public static Optional<String> warning(Path file) throws IOException {
-        var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view == null
-                || !Files.isRegularFile(file)
-                || !view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+        if (!Files.isRegularFile(file)) {
             return Optional.empty();
         }
-        return Optional.of(
-                "token file " + file + " is readable by all users, who can join the swarm with it: chmod 600 " + file);
+        return SecretAccess.of(file).remedyIfPublic().map(remedy ->
+                "token file " + file + " is readable by all users, who can join the swarm with it: " + remedy);
     }
 
     private static byte[] bytes(Path file) {
         try (InputStream in = file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(file)) {
             return in.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
-            String reason = e instanceof NoSuchFileException ? "no such file" : OneLine.reason(e);
+            String reason = e instanceof NoSuchFileException ? "no such file" : SecretFile.whyUnreadable(e);
             throw new BadInput("cannot read the token from " + file + ": " + reason, e);
         }
     }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads a gossip key file: one base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. Blank
- * lines and lines that start with {@code #} are ignored. Only the owner may have access to the file. Its contents are
+ * lines and lines that start with {@code #} are ignored. {@link SecretAccess} says who may have access. Its contents are
  * never printed.
  */
 public final class KeyFile {
@@ -18,7 +18,7 @@ public final class KeyFile {
 
     private KeyFile() {}
 
-    /** Returns the keys in the file, and warns if the file belongs to another user. */
+    /** Returns the keys in the file, and warns if the file is exposed to other users. */
     public static KeyRing read(Path file, Consumer<String> log) {
         KeyRing keys = read(file);
         SecretFile.warning(file)

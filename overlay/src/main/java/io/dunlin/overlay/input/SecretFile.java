@@ -2,26 +2,20 @@ package io.dunlin.overlay.input;
 
 import io.dunlin.vxlan.io.FileOwner;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Reads key files and checks that only their owner has access.
+ * Reads key files, and checks who has {@linkplain SecretAccess access} to them.
  *
  * <p>Callers check the permissions only after they have read the file and found a valid key. Otherwise, if the user
  * specified a directory or system file by mistake, the error message would recommend a {@code chmod 600} that locks out
  * other users.
  */
 public final class SecretFile {
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
-
     private SecretFile() {}
 
     /**
@@ -35,7 +29,7 @@ public final class SecretFile {
             throw new BadInput("key file " + file + " is a directory: specify the file that contains the key");
         }
         try {
-            if (Files.exists(file) && !Files.isRegularFile(file) && !isOwnerOnly(permissions(file))) {
+            if (Files.exists(file) && !Files.isRegularFile(file) && !SecretAccess.of(file).isOwnerOnly()) {
                 throw new BadInput("key file " + file
                         + " is a device or pipe that other users can access: specify a regular file");
             }
@@ -45,48 +39,49 @@ public final class SecretFile {
         } catch (NoSuchFileException e) {
             throw new BadInput("key file " + file + " does not exist: " + hint, e);
         } catch (IOException e) {
-            throw new BadInput("key file " + file + " cannot be read: " + OneLine.reason(e), e);
+            throw new BadInput("key file " + file + " cannot be read: " + whyUnreadable(e), e);
         }
     }
 
+    /** Returns why a secret cannot be read, with the remedy for a mount that only root can read. */
+    static String whyUnreadable(IOException failure) {
+        return OneLine.reason(failure) + (failure instanceof AccessDeniedException
+                ? ": make it readable for this user or one of its groups (in Kubernetes, set securityContext.fsGroup)"
+                : "");
+    }
+
     /**
-     * Checks that only the owner has access to the file.
+     * Checks that other users have no more access to the file than is necessary.
      *
-     * @throws BadInput if the permissions exceed {@code rw-------}
+     * @throws BadInput if they have
      */
     public static void checkPermissions(Path file) {
-        Set<PosixFilePermission> permissions;
+        Optional<String> refusal;
         try {
-            permissions = permissions(file);
+            refusal = SecretAccess.of(file).refusal();
         } catch (IOException e) {
             throw new BadInput("key file " + file + ": cannot read its permissions: " + OneLine.reason(e), e);
         }
-        if (!isOwnerOnly(permissions)) {
-            throw new BadInput("key file " + file + " has permissions " + PosixFilePermissions.toString(permissions)
-                    + ": expected at most rw-------: chmod 600 " + file);
+        if (refusal.isPresent()) {
+            throw new BadInput("key file " + file + " " + refusal.get());
         }
     }
 
     /**
-     * Returns a warning if the file's owner is neither root nor the current user, because that owner can read and
-     * change the key. The file is not rejected, since the administrator may have intended this.
+     * Returns a warning if all users can read the file, or if its owner is neither root nor the current user. The file is
+     * not rejected, since the administrator may have intended this.
      */
     public static Optional<String> warning(Path file) {
-        return FileOwner.stranger(file)
-                .map(owner -> "key file " + file + " belongs to user " + owner
-                        + ", who can read and change the key: chown " + System.getProperty("user.name") + " " + file);
-    }
-
-    private static boolean isOwnerOnly(Set<PosixFilePermission> permissions) {
-        return OWNER_ONLY.containsAll(permissions);
-    }
-
-    /** Returns the POSIX permissions of the file, or an empty set if the file system does not support them. */
-    private static Set<PosixFilePermission> permissions(Path file) throws IOException {
+        Optional<String> stranger = FileOwner.stranger(file);
+        if (stranger.isPresent() && SecretAccess.mountOf(file) == SecretAccess.Mount.WRITABLE) {
+            return Optional.of("key file " + file + " belongs to user " + stranger.get()
+                    + ", who can read and change the key: chown " + System.getProperty("user.name") + " " + file);
+        }
         try {
-            return Files.getPosixFilePermissions(file);
-        } catch (UnsupportedOperationException e) {
-            return Set.of();
+            return SecretAccess.of(file).remedyIfPublic()
+                    .map(remedy -> "key file " + file + " is readable by all users, who can join with it: " + remedy);
+        } catch (IOException _) {
+            return Optional.empty(); // Reading the file reports this.
         }
     }
 }

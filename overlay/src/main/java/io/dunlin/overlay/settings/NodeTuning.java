@@ -23,4 +23,9 @@ public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipC
                 base -> gossip.apply(base).advertise(new HostPort(address, 0).toString()),
                 options.advertise(address));
     }
+
+    /** Returns a copy whose data path uses another UDP port. */
+    public NodeTuning port(int port) {
+        return new NodeTuning(base -> config.apply(base).port(port), gossip, options);
+    }
 }

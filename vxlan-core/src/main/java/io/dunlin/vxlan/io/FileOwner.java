@@ -52,6 +52,12 @@ public final class FileOwner {
         }
     }
 
+    /** Returns whether the file is known to belong to another user than that of this process, which may be root. */
+    public static boolean isAnotherUser(Path file) throws IOException {
+        Optional<String> process = processUser();
+        return process.isPresent() && !Files.getOwner(file).equals(user(process.get()));
+    }
+
     /** Looks up a user by numeric UID. The JDK first tries the string as a user name, and then parses it as a UID. */
     private static UserPrincipal user(String number) throws IOException {
         return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(number);
