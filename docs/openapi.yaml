@@ -1258,6 +1258,7 @@ components:
         state: {type: string}
         flows: {type: integer}
         readiness: {type: string, description: "starting, or a text such as: ready except on 443/tcp. Absent if the state says all"}
+        avoided: {type: array, items: {type: string}, description: "The ports on which this node avoids the backend, such as 80/tcp (refused) or 80/tcp (no answer). Absent if there are none"}
     NewNetwork:
       type: object
       properties:

@@ -54,6 +54,7 @@ public class BalancerBenchmark {
 
     @Setup
     public void fill() {
+        var _ = balancer.enableRedispatch(1); // Every backend answers, so it never has to run.
         table.set(table.get().with(edit -> {
             for (int n = 0; n < services; n++) {
                 edit.putService(service(n));
@@ -86,7 +87,7 @@ public class BalancerBenchmark {
     private static byte[] packet() {
         Memory packet = Memory.of(new byte[Ipv4Header.LENGTH + TcpHeader.LENGTH]);
         Ipv4Header.write(packet, 0, packet.size(), 64, IpProtocol.TCP, CLIENT, VIPS);
-        TcpHeader.write(packet, Ipv4Header.LENGTH, 1, PORT, 1, 1, 0);
+        TcpHeader.write(packet, Ipv4Header.LENGTH, 1, PORT, 1, 2, 0);
         return packet.toArray();
     }
 
@@ -133,6 +134,18 @@ public class BalancerBenchmark {
     @Benchmark
     public Balancer.Verdict inbound() {
         return inboundOf(nextFlow(), TcpHeader.FLAG_ACK);
+    }
+
+    /** Closes a connection and opens another: five packets, and the choice of a backend. */
+    @Benchmark
+    public Balancer.Verdict reconnect() {
+        int n = nextFlow();
+        outboundOf(n, TcpHeader.FLAG_FIN | TcpHeader.FLAG_ACK);
+        inboundOf(n, TcpHeader.FLAG_FIN | TcpHeader.FLAG_ACK);
+        outboundOf(n, TcpHeader.FLAG_SYN);
+        backends[n] = Ipv4Header.destination(batch.memory(), batch.start(index));
+        check(n, inboundOf(n, TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK));
+        return outboundOf(n, TcpHeader.FLAG_ACK);
     }
 
     /** The baseline: a packet to an address that is not a VIP. */

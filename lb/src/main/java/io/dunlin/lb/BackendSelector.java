@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.function.Predicate;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -8,15 +9,18 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendSelector {
-    /** The result of {@link #select} if all backends have the port closed. */
+    /** The result of {@link #substitute} if no backend passes the filter. */
     int NONE = -1;
 
-    /**
-     * Selects a backend for the given client address, and returns its index among the eligible backends.
-     *
-     * @param port the TCP port that the backend must have open, or {@link Candidates#ANY_PORT}
-     */
-    int select(long clientHigh, long clientLow, int port);
+    Predicate<Member> ALL = _ -> true;
+
+    /** Selects a backend for the given client address, and returns its index among the eligible backends. */
+    default int select(long clientHigh, long clientLow) {
+        return substitute(clientHigh, clientLow, ALL);
+    }
+
+    /** Selects among the backends that pass a filter, for a flow that cannot use the one that was selected for it. */
+    int substitute(long clientHigh, long clientLow, Predicate<Member> filter);
 
     /**
      * Returns the selector that implements a strategy.
@@ -27,7 +31,7 @@ sealed interface BackendSelector {
     static BackendSelector of(Strategy strategy, Member[] candidates, Candidates.Cursors cursors) {
         return switch (strategy) {
             case ROUND_ROBIN -> new RoundRobin(candidates, cursors);
-            case LEAST_FLOWS -> new LeastFlows(candidates, cursors.next());
+            case LEAST_FLOWS -> new LeastFlows(candidates, cursors);
             case CLIENT_HASH -> new ClientHash(candidates);
         };
     }
@@ -50,33 +54,32 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int select(long clientHigh, long clientLow, int port) {
-            int next = schedule[(int) (cursor.getAndIncrement() % schedule.length)];
-            return port == Candidates.ANY_PORT || candidates[next].isOpen(port) ? next : selectOpen(port);
+        public int select(long clientHigh, long clientLow) {
+            return schedule[(int) (cursor.getAndIncrement() % schedule.length)];
         }
 
         /**
-         * Distributes the turns of backends that have the port closed over the others, by weight. Skipping ahead in the
-         * schedule instead would take turns away from the flows to other ports.
+         * Distributes the turns that backends cannot take over the others, by weight. Skipping ahead in the schedule
+         * instead would take turns away from the flows to other ports.
          */
-        private int selectOpen(int port) {
+        @Override
+        public int substitute(long clientHigh, long clientLow, Predicate<Member> filter) {
             int total = 0;
             for (Member candidate : candidates) {
-                total += weightFor(candidate, port);
+                total += filter.test(candidate) ? candidate.backend().weight() : 0;
             }
             if (total == 0) {
                 return NONE;
             }
             int turn = (int) (overflow.getAndIncrement() % total);
-            int index = -1;
-            while (turn >= 0) {
-                turn -= weightFor(candidates[++index], port);
+            int chosen = NONE;
+            for (int i = 0; i < candidates.length && turn >= 0; i++) {
+                if (filter.test(candidates[i])) {
+                    chosen = i;
+                    turn -= candidates[i].backend().weight();
+                }
             }
-            return index;
-        }
-
-        private static int weightFor(Member candidate, int port) {
-            return candidate.isOpen(port) ? candidate.backend().weight() : 0;
+            return chosen;
         }
     }
 
@@ -86,20 +89,29 @@ sealed interface BackendSelector {
      */
     final class LeastFlows implements BackendSelector {
         private final Member[] candidates;
-        private final AtomicLong cursor;
+        private final Candidates.Cursors cursors;
 
-        private LeastFlows(Member[] candidates, AtomicLong cursor) {
+        private LeastFlows(Member[] candidates, Candidates.Cursors cursors) {
             this.candidates = candidates;
-            this.cursor = cursor;
+            this.cursors = cursors;
         }
 
         @Override
-        public int select(long clientHigh, long clientLow, int port) {
+        public int select(long clientHigh, long clientLow) {
+            return least(cursors.next(), ALL);
+        }
+
+        @Override
+        public int substitute(long clientHigh, long clientLow, Predicate<Member> filter) {
+            return least(cursors.overflow(), filter);
+        }
+
+        private int least(AtomicLong cursor, Predicate<Member> filter) {
             int start = (int) (cursor.getAndIncrement() % candidates.length);
             int best = NONE;
             for (int k = 0; k < candidates.length; k++) {
                 int other = (start + k) % candidates.length;
-                if (candidates[other].isOpen(port) && (best == NONE || isLess(candidates[other], candidates[best]))) {
+                if (filter.test(candidates[other]) && (best == NONE || isLess(candidates[other], candidates[best]))) {
                     best = other;
                 }
             }
@@ -148,13 +160,13 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int select(long clientHigh, long clientLow, int port) {
+        public int substitute(long clientHigh, long clientLow, Predicate<Member> filter) {
             int best = NONE;
             double bestScore = Double.NEGATIVE_INFINITY;
             for (int i = 0; i < names.length; i++) {
                 double drawn = ((FlowHash.mix(names[i] ^ clientHigh, clientLow) >>> 11) + 0.5) * 0x1p-53;
                 double score = weighted ? -weights[i] / Math.log(drawn) : drawn;
-                if (score > bestScore && candidates[i].isOpen(port)) {
+                if (score > bestScore && filter.test(candidates[i])) {
                     best = i;
                     bestScore = score;
                 }

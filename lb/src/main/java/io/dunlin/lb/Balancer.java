@@ -28,12 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Allocation-free.
  */
 public final class Balancer {
-    /**
-     * The maximum number of backends tried for a new flow. A backend is skipped if the client already has a flow to it
-     * with the same ports, because the replies of the two flows would be indistinguishable.
-     */
-    private static final int MAX_TRIES = 8;
-
     private static final int NONE = FlowShard.NONE;
 
     private final FlowTable flows;
@@ -47,6 +41,8 @@ public final class Balancer {
     private final FlowKey key;
     private final FlowPrefetcher prefetcher;
     private final Fragments fragments;
+    private final BackendChoice choice;
+    private @Nullable Redispatcher redispatcher;
 
     /** The result of processing a packet. */
     public enum Verdict {
@@ -82,6 +78,18 @@ public final class Balancer {
         key = flows.newKey();
         fragments = new Fragments(flows.fragments(), counters);
         prefetcher = new FlowPrefetcher(flows, services);
+        choice = new BackendChoice(flows);
+    }
+
+    /**
+     * Makes this balancer send a SYN that fails to another backend. Call this once on each balancer of a flow table,
+     * before its first packet, and run the result whenever it is due.
+     *
+     * @param slots the number of slots of the batches that are passed to {@link Redispatcher#run}
+     */
+    public Redispatcher enableRedispatch(int slots) {
+        redispatcher = new Redispatcher(flows, services, counters, slots);
+        return redispatcher;
     }
 
     /**
@@ -241,13 +249,11 @@ public final class Balancer {
 
     /** Selects a backend and creates a flow for the packet. Returns false if no backend is available. */
     private boolean openFlow(PacketBatch batch, int index, VirtualService service, long nowNanos) {
-        boolean ipv4 = key.isIpv4();
         int target = packet.destinationPort;
         if (packet.protocol == IpProtocol.TCP || packet.protocol == IpProtocol.UDP) {
             target = service.target(packet.protocol, packet.destinationPort);
         }
-        Candidates candidates = service.candidates(ipv4, tcpPort(target));
-        if (target == VirtualService.NO_PORT || candidates.size() == 0) {
+        if (target == VirtualService.NO_PORT) {
             return false;
         }
         FlowShard shard = flows.shard(key);
@@ -256,7 +262,8 @@ public final class Balancer {
             ServiceTable table = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
             if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
-                Member member = choose(shard, candidates, target, nowNanos, table);
+                boolean mayTry = isRedispatchable(batch, index, service) && shard.handshakes().size() < Handshakes.CAPACITY;
+Member member = choice.first(service, key, target, mayTry, table, nowNanos);
                 if (member == null) {
                     return false;
                 }
@@ -281,34 +288,24 @@ public final class Balancer {
         }
     }
 
-    /** Returns the backend port whose readiness matters for the packet. Only TCP ports can be closed. */
-    private int tcpPort(int target) {
-        return packet.protocol == IpProtocol.TCP ? target : Candidates.ANY_PORT;
+    /** Returns whether the packet is a SYN that another backend would get if its own failed. */
+    private boolean isRedispatchable(PacketBatch batch, int index, VirtualService service) {
+        return packet.protocol == IpProtocol.TCP
+                && isInitialSyn(batch.memory())
+                && redispatcher != null
+                && service.members().size() > 1
+                && Redispatcher.isRepeatable(batch, index);
     }
 
-    private @Nullable Member choose(
-            FlowShard shard, Candidates candidates, int target, long nowNanos, ServiceTable table) {
-        boolean ipv4 = key.isIpv4();
-        int port = tcpPort(target);
-        int chosen = candidates.select(key.clientHigh, key.clientLow, port);
-        if (chosen == BackendSelector.NONE) {
-            return null;
+    /** Drops the packet if it is a backend's answer to a SYN that the client must not see, and returns whether it was. */
+    private boolean hideAnswer(PacketBatch batch, int index, FlowShard shard, long nowNanos) {
+        boolean isHidden = redispatcher != null
+                && packet.protocol == IpProtocol.TCP
+                && redispatcher.hides(batch.memory(), packet, key, shard, nowNanos);
+        if (isHidden) {
+            batch.drop(index, DropReason.SERVICE_REDISPATCHED);
         }
-        int tries = 0;
-        for (int k = 0; k < candidates.size() && tries < MAX_TRIES; k++) {
-            int index = (chosen + k) % candidates.size();
-            if (!candidates.isOpen(index, port)) {
-                continue;
-            }
-            tries++;
-            Member member = candidates.get(index);
-            IpAddress backend = member.address(ipv4);
-            boolean hairpin = backend.low() == key.clientLow && backend.high() == key.clientHigh;
-            if (FlowTable.isFree(shard, key, backend.high(), backend.low(), target, hairpin, nowNanos, table)) {
-                return member;
-            }
-        }
-        return null;
+        return isHidden;
     }
 
     private void advanceByClient(
@@ -322,6 +319,9 @@ public final class Balancer {
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
             TcpFlow.onClientSegment(batch, index, packet.transport, shard, record, service, ticks, table);
+if (redispatcher != null && isRedispatchable(batch, index, service)) {
+redispatcher.onSyn(batch, index, key, shard, record, table, nowNanos);
+}
         } else {
             // Traffic in only one direction does not establish a flow.
             FlowRecord.setLastSeen(shard.records(), FlowShard.offset(record), ticks);
@@ -340,6 +340,9 @@ public final class Balancer {
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
+if (hideAnswer(batch, index, shard, nowNanos)) {
+return true;
+}
             int record = shard.findByBackend(key, from.sourceHigh, from.sourceLow, packet.sourcePort, true);
             if (record == NONE || FlowRecord.service(shard.records(), FlowShard.offset(record)) != service.id()) {
                 return false;
@@ -431,6 +434,9 @@ public final class Balancer {
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
+if (hideAnswer(batch, index, shard, nowNanos)) {
+return true;
+}
             int record = shard.findByBackend(key, from.sourceHigh, from.sourceLow, packet.sourcePort, false);
             if (record == NONE) {
                 return false;
@@ -472,13 +478,16 @@ public final class Balancer {
     }
 
     private Verdict rewrite(PacketBatch batch, int index, int vni, long nowNanos) {
+        if (batch.isDropped(index)) {
+            return Verdict.DROPPED;
+        }
         fragments.recordFirst(batch, index, vni, packet.addresses, to.addresses, nowNanos);
         AddressRewrite.rewrite(batch, index, packet, to);
         return batch.isDropped(index) ? Verdict.DROPPED : Verdict.REWRITTEN;
     }
 
     private Verdict reset(PacketBatch batch, int index, DropReason reason) {
-        if (TcpReset.answer(batch, index, packet, to)) {
+        if (TcpSegments.answerWithReset(batch, index, packet, to)) {
             counters.drop(reason); // Count the original packet as dropped, because the RST has overwritten it.
             return Verdict.ANSWERED;
         }

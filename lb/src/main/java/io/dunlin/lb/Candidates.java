@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -16,23 +17,21 @@ final class Candidates {
      * The round-robin positions, which all snapshots of a service share.
      *
      * @param next advances with each new flow
-     * @param overflow advances with each new flow whose turn fell on a backend that has its port closed
+     * @param overflow advances with each new flow whose turn fell on a backend that it cannot use
      */
     record Cursors(AtomicLong next, AtomicLong overflow) {}
 
     private final Cursors cursors;
     private final Member[] members;
     private final @Nullable BackendSelector selector;
-    private final boolean hasClosedPorts;
 
-    /** The backends of all nodes, if {@link #members} has only the local ones and some of their ports are closed. */
+    /** The backends of all nodes, if {@link #members} has only the local ones. */
     private final @Nullable Candidates fallback;
 
     private Candidates(Strategy strategy, List<Member> members, Cursors cursors, @Nullable Candidates fallback) {
         this.cursors = cursors;
         this.members = members.toArray(Member[]::new);
         this.selector = members.isEmpty() ? null : BackendSelector.of(strategy, this.members, cursors);
-        this.hasClosedPorts = hasClosedPorts(members);
         this.fallback = fallback;
     }
 
@@ -53,50 +52,23 @@ final class Candidates {
         if (local.isEmpty()) {
             return new Candidates(service.strategy(), healthy, cursors, null);
         }
-        Candidates fallback = hasClosedPorts(local) ? new Candidates(service.strategy(), healthy, cursors, null) : null;
+        Candidates fallback = new Candidates(service.strategy(), healthy, cursors, null);
         return new Candidates(service.strategy(), local, cursors, fallback);
     }
 
-    private static boolean hasClosedPorts(List<Member> members) {
-        return members.stream()
-                .anyMatch(member -> !member.readiness().closedPorts().isEmpty());
+    /** Returns the backend whose turn it is, or null if there is none. */
+    @Nullable
+    Member select(FlowKey client) {
+        return selector == null ? null : members[selector.select(client.clientHigh, client.clientLow)];
     }
 
-    /** Returns the candidates for a backend port: these, unless they are the local ones and all have it closed. */
-    Candidates forPort(int port) {
-        if (fallback == null) {
-            return this;
+    /** Returns a backend that passes the filter, on another node if no preferred local one does, or else null. */
+    @Nullable
+    Member substitute(FlowKey client, Predicate<Member> filter) {
+        int index = selector == null ? BackendSelector.NONE : selector.substitute(client.clientHigh, client.clientLow, filter);
+        if (index != BackendSelector.NONE) {
+            return members[index];
         }
-        for (Member member : members) {
-            if (member.isOpen(port)) {
-                return this;
-            }
-        }
-        return fallback;
-    }
-
-    int size() {
-        return members.length;
-    }
-
-    Member get(int index) {
-        return members[index];
-    }
-
-    /**
-     * Selects a backend for a new flow, and returns its index, or {@link BackendSelector#NONE} if no backend has the
-     * port open.
-     *
-     * @param port the backend port of a TCP flow, or {@link #ANY_PORT}
-     */
-    int select(long clientHigh, long clientLow, int port) {
-        return selector == null
-                ? BackendSelector.NONE
-                : selector.select(clientHigh, clientLow, hasClosedPorts ? port : ANY_PORT);
-    }
-
-    /** Returns whether the backend with the given index accepts new flows to the port. */
-    boolean isOpen(int index, int port) {
-        return !hasClosedPorts || members[index].isOpen(port);
+        return fallback == null ? null : fallback.substitute(client, filter);
     }
 }

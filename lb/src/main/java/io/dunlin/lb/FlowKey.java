@@ -35,4 +35,14 @@ final class FlowKey {
     boolean isIpv4() {
         return IpAddress.isIpv4(clientHigh, clientLow);
     }
+
+    boolean isSame(FlowKey other) {
+        return clientPort == other.clientPort && clientLow == other.clientLow && clientHigh == other.clientHigh
+                && vni == other.vni && protocol == other.protocol;
+    }
+
+    /** Returns whether the address is the client's own, so that a flow to it is a hairpin flow. */
+    boolean isClient(IpAddress address) {
+        return address.low() == clientLow && address.high() == clientHigh;
+    }
 }

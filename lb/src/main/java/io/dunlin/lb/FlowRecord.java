@@ -42,7 +42,7 @@ final class FlowRecord {
     static void write(
             Memory memory, int at, FlowKey key, int service, int vipPort, Member member, int backendPort, int ticks) {
         var backend = member.address(key.isIpv4());
-        boolean hairpin = backend.high() == key.clientHigh && backend.low() == key.clientLow;
+        boolean hairpin = key.isClient(backend);
         memory.hostI64(at + CLIENT_HIGH, key.clientHigh);
         memory.hostI64(at + CLIENT_LOW, key.clientLow);
         memory.hostI64(at + BACKEND_HIGH, backend.high());

@@ -47,6 +47,7 @@ final class FlowShard {
     private boolean locked;
 
     private final FlowKey scratchKey;
+    private final Handshakes handshakes;
     private final FlowMemory memory;
     private final int configuredMaxEstablished;
     private final int configuredMaxRecords;
@@ -76,6 +77,7 @@ final class FlowShard {
      */
     FlowShard(long seed, int maxEstablished, int maxOpening, FlowMemory memory) {
         this.scratchKey = new FlowKey(seed);
+        this.handshakes = new Handshakes(seed);
         this.memory = memory;
         this.configuredMaxEstablished = maxEstablished;
         this.configuredMaxRecords = maxEstablished + maxOpening;
@@ -126,6 +128,18 @@ final class FlowShard {
     /** Returns the offset of a record in {@link #records}. */
     static int offset(int record) {
         return record * FlowRecord.BYTES;
+    }
+
+    Handshakes handshakes() {
+        return handshakes;
+    }
+
+    /** Returns whether a {@link Redispatcher} is still looking for the flow's backend. */
+    boolean isRedispatching(int record) {
+        int at = offset(record);
+        Handshake handshake = handshakes.find(
+                FlowRecord.key(records(), at, scratchKey), FlowRecord.service(records(), at), FlowRecord.vipPort(records(), at));
+        return handshake != null && !handshake.isAccepted;
     }
 
     int size() {

@@ -136,6 +136,9 @@ public final class FlowSweep {
         VirtualService service = table.virtualService(FlowRecord.service(records, at));
         Member member = table.member(FlowRecord.member(records, at));
         if (member == null || member.isLost(nowNanos)) {
+            if (shard.isRedispatching(record)) {
+                return;
+            }
             if (service != null) {
                 resetBoth(batch, records, at, service);
             }
@@ -171,6 +174,6 @@ public final class FlowSweep {
     }
 
     private void append(PacketBatch batch, Memory records, int at, int sequence, int acknowledgment) {
-        vni[TcpReset.append(batch, tuple, sequence, acknowledgment)] = FlowRecord.vni(records, at);
+        vni[TcpSegments.appendReset(batch, tuple, sequence, acknowledgment)] = FlowRecord.vni(records, at);
     }
 }

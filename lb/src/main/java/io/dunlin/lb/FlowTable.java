@@ -141,7 +141,11 @@ public final class FlowTable {
 
     /** Returns the shard that holds the client's flows. The caller must lock it. */
     FlowShard shard(FlowKey key) {
-        return shards[(int) (key.hash >>> 58)];
+        return shards[shardNumber(key)];
+    }
+
+    static int shardNumber(FlowKey key) {
+        return (int) (key.hash >>> 58);
     }
 
     boolean isUsed() {
@@ -238,6 +242,12 @@ public final class FlowTable {
             remove(shard, record, services);
         }
         return isOver;
+    }
+
+    /** Returns whether the client has no other flow to the backend with the same ports, whose replies would look alike. */
+    static boolean isFree(FlowShard shard, FlowKey key, Member member, int backendPort, long nowNanos, ServiceTable services) {
+        IpAddress backend = member.address(key.isIpv4());
+        return isFree(shard, key, backend.high(), backend.low(), backendPort, key.isClient(backend), nowNanos, services);
     }
 
     /** Removes a flow from a shard that the caller has locked. */

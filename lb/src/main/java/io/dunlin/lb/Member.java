@@ -4,7 +4,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The data path's view of one backend of a service. The flow counter is shared by all service table snapshots that
+ * The data path's view of one backend of a service. The flow counter and the history are shared by all service table snapshots that
  * contain the backend; everything else is immutable.
  *
  * @param id the backend's ID, which is never reused
@@ -13,20 +13,21 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param readiness what the backend's workload reports
  * @param isRemoved whether the backend was removed, and is retained only because it still has flows
  * @param flows the number of flows, updated while holding the lock of the flow's shard
+ * @param history what handshakes have shown about the backend
  */
-record Member(int id, int serviceId, Backend backend, Readiness readiness, boolean isRemoved, AtomicInteger flows) {
+record Member(int id, int serviceId, Backend backend, Readiness readiness, boolean isRemoved, AtomicInteger flows, BackendHistory history) {
     static Member create(int id, int serviceId, Backend backend) {
-        return new Member(id, serviceId, backend, Readiness.READY, false, new AtomicInteger());
+        return new Member(id, serviceId, backend, Readiness.READY, false, new AtomicInteger(), new BackendHistory());
     }
 
     Member with(Backend changed, Readiness reported) {
         return backend.equals(changed) && readiness.equals(reported)
                 ? this
-                : new Member(id, serviceId, changed, reported, false, flows);
+                : new Member(id, serviceId, changed, reported, false, flows, history);
     }
 
     Member asRemoved() {
-        return new Member(id, serviceId, backend, readiness, true, flows);
+        return new Member(id, serviceId, backend, readiness, true, flows, history);
     }
 
     /**

@@ -181,6 +181,16 @@ public final class ServiceTable {
         return found == null ? Map.of() : found.readiness();
     }
 
+    /**
+     * Returns the ports on which this node avoids backends of a service, omitting the backends that have none.
+     *
+     * @param nowNanos the current time on the balancer's clock
+     */
+    public Map<Backend, List<AvoidedPort>> avoided(int vni, String service, long nowNanos) {
+        VirtualService found = services.get(Name.of(vni, service));
+        return found == null ? Map.of() : found.avoided(nowNanos);
+    }
+
     /** Like {@link #serviceAt}, but returns the data path's view of the service. */
     @Nullable
     VirtualService virtualServiceAt(int vni, long high, long low) {

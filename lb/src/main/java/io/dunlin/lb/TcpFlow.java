@@ -51,7 +51,7 @@ final class TcpFlow {
             reset(distance, shard, record, service, ticks, table);
             return;
         }
-        int end = TcpReset.endOf(batch, index, tcp);
+        int end = TcpSegments.endOf(batch, index, tcp);
         // When a client reuses a source port, ignore the sequence number of its new SYN until the backend replies with
         // SYN|ACK.
         if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - expectedSequence > 0) {
@@ -88,7 +88,7 @@ final class TcpFlow {
             reset(distance, shard, record, service, ticks, table);
             return;
         }
-        int end = TcpReset.endOf(batch, index, tcp);
+        int end = TcpSegments.endOf(batch, index, tcp);
         // A SYN|ACK resets both sequence numbers, because the new connection may reuse the ports of a connection that
         // was never closed.
         if (FlowState.isSynAck(flags)) {

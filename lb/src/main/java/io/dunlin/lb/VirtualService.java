@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.List;
@@ -149,12 +151,26 @@ final class VirtualService {
         return NO_PORT;
     }
 
-    /**
-     * Returns the backends that are eligible for a new flow.
-     *
-     * @param port the backend port of a TCP flow, or {@link Candidates#ANY_PORT}
-     */
-    Candidates candidates(boolean ipv4, int port) {
-        return (ipv4 ? this.ipv4 : ipv6).forPort(port);
+    /** Returns the avoided ports of each backend that has any. A port is avoided only if another backend can serve it. */
+    Map<Backend, List<AvoidedPort>> avoided(long nowNanos) {
+        var avoided = new HashMap<Backend, List<AvoidedPort>>();
+        for (Member member : members) {
+            for (AvoidedPort port : member.history().avoided(nowNanos)) {
+                if (member.isHealthy() && isServed(port.port(), nowNanos)) {
+                    avoided.computeIfAbsent(member.backend(), _ -> new ArrayList<>()).add(port);
+                }
+            }
+        }
+        return avoided;
+    }
+
+    private boolean isServed(int port, long nowNanos) {
+        return members.stream()
+                .anyMatch(each -> each.isHealthy() && each.isOpen(port) && !each.history().isAvoided(port, nowNanos));
+    }
+
+    /** Returns the backends that are eligible for a new flow. */
+    Candidates candidates(boolean ipv4) {
+        return ipv4 ? this.ipv4 : ipv6;
     }
 }

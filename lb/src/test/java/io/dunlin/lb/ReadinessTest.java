@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import java.util.function.IntUnaryOperator;
+import io.dunlin.vxlan.wire.IpProtocol;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.BalancerFixture.backend;
@@ -157,10 +159,17 @@ class ReadinessTest {
                         BalancerFixture.VNI, VIP.address().high(), VIP.address().low()));
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         int selections = 100_000;
-        int sum = web.candidates(true, TARGET).select(0, 0, TARGET);
+        var choice = new BackendChoice(bench.flows);
+FlowKey key = bench.flows.newKey();
+IntUnaryOperator select = client -> {
+key.set(BalancerFixture.VNI, IpProtocol.TCP, 0, client, 1);
+Member chosen = choice.first(web, key, TARGET, true, bench.services.getPlain(), bench.now);
+return Objects.requireNonNull(chosen).id() - web.members().getFirst().id();
+};
+int sum = select.applyAsInt(0);
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int client = 1; client < selections; client++) {
-            sum += web.candidates(true, TARGET).select(0, client, TARGET);
+            sum += select.applyAsInt(client);
         }
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(selections);
         assertThat(sum).isBetween(selections, 2 * selections);

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.lb.AvoidedPort;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.network.services.LocalBackends;
@@ -64,6 +65,15 @@ public final class NetworkServices {
      */
     public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
         return catalog.readiness(service);
+    }
+
+    /**
+     * Returns a snapshot of the TCP ports on which this node avoids each backend of a service, because it failed a
+     * connection that another backend accepted. Each node decides from the connections of its own clients. Watchers are
+     * not notified of changes.
+     */
+    public Function<ServiceStatus.BackendStatus, List<AvoidedPort>> avoided(String service) {
+        return catalog.avoided(service);
     }
 
     /**

@@ -235,6 +235,18 @@ public final class Overlay implements Closeable {
     }
 
     /**
+     * Stops new connections to the program's {@linkplain Builder#service service} from reaching it, and waits until its
+     * listeners can close without failing a client. Call this first when the program shuts down, and keep accepting until
+     * it returns. Existing connections, outgoing ones and those to the program's own name continue.
+     *
+     * <p>This usually takes a third of a second, and a few seconds if members do not respond. An interrupt ends the wait.
+     * A drained program cannot return to its service.
+     */
+    public void drain() {
+        member.drainService();
+    }
+
+    /**
      * Leaves the cluster and stops the node. Closed sockets first deliver their remaining data, for up to the
      * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout}, and open ones are reset. Idempotent.
      */

@@ -87,6 +87,10 @@ public final class TcpListener {
         return !established.isEmpty();
     }
 
+    boolean hasUnaccepted() {
+        return hasPending() || !handshaking.isEmpty();
+    }
+
     public boolean isClosed() {
         return isClosed;
     }

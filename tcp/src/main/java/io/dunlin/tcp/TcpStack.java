@@ -458,4 +458,9 @@ public final class TcpStack {
     public boolean hasListeners() {
         return !listeners.isEmpty();
     }
+
+    /** Returns whether closing the listeners would reset a connection that the application has not accepted. */
+    public boolean hasUnaccepted() {
+        return listeners.values().stream().flatMap(List::stream).anyMatch(TcpListener::hasUnaccepted);
+    }
 }

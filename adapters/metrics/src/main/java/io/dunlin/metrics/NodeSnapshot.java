@@ -1,5 +1,7 @@
 package io.dunlin.metrics;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeStats;
@@ -37,6 +39,7 @@ record NodeSnapshot(
      * @param localEndpoints the number of endpoints on this node
      * @param peerEndpoints the number of endpoints on other nodes
      * @param staticEndpoints the number of statically configured endpoints behind other VTEPs
+     * @param avoided the number of backends that this node avoids, by service
      */
     record Network(
             String name,
@@ -45,15 +48,22 @@ record NodeSnapshot(
             int staticEndpoints,
             Traffic traffic,
             List<ServiceStatus> services,
+Map<String, Long> avoided,
             List<PolicyMeters.Policy> policies) {
         static Network of(OverlayNetwork network) {
-            return new Network(
+List<ServiceStatus> services = network.services().all();
+var avoided = new LinkedHashMap<String, Long>();
+for (ServiceStatus service : services) {
+String name = service.spec().name();
+avoided.put(name, service.backends().stream().map(network.services().avoided(name)).filter(ports -> !ports.isEmpty()).count());
+}
+return new Network(
                     network.spec().name(),
                     network.endpoints().size(),
                     network.peers().count(),
                     network.remotes().size(),
                     network.traffic(),
-                    network.services().all(),
+                    services, avoided,
                     PolicyMeters.Policy.allOf(network.policies()));
         }
     }

@@ -1,5 +1,6 @@
 package io.dunlin.agent.endpoint;
 
+import java.util.function.IntConsumer;
 import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
@@ -27,10 +28,12 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final EndpointFirewall firewall;
     private final Cidr[] subnets;
     private final OverlayNames names;
+    private final IntConsumer managementPorts;
     private final Thread watcher;
 
     /** Starts to watch the network's names. */
-    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall) {
+    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall, IntConsumer managementPorts) {
+this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
         this.sockets = endpoint.socketHost();
@@ -69,6 +72,11 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         } catch (InterruptedException _) {
             // The JVM is exiting.
         }
+    }
+
+    @Override
+    public void onManagementPort(int port) {
+        managementPorts.accept(port);
     }
 
     @Override

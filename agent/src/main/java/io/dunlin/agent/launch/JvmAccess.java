@@ -1,5 +1,6 @@
 package io.dunlin.agent.launch;
 
+import java.util.Objects;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
@@ -17,6 +18,7 @@ final class JvmAccess {
     /** The JDK runs its system shutdown hooks in the order of their slots. It uses the slots below this one itself. */
     private static final int FIRST_FREE_SLOT = 3;
 
+    private static final int APPLICATION_SLOT = 1;
     private static final int LAST_SLOT = 9;
 
     private final Instrumentation instrumentation;
@@ -65,6 +67,25 @@ final class JvmAccess {
         } catch (FindException _) {
             return false;
         }
+    }
+
+    /** Runs the action when the JVM exits, before the application's shutdown hooks start. No earlier slot is free. */
+    void runBeforeShutdownHooks(Runnable action) {
+        Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // The JDK fills the slot on first use.
+        Runnable[] slots;
+        try {
+            slots = (Runnable[]) javaBase.field(javaBase.type("java.lang.Shutdown"), "hooks", Runnable[].class).get(null);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("the JDK's shutdown hooks are not accessible", e);
+        }
+        Runnable application = Objects.requireNonNull(slots[APPLICATION_SLOT]);
+        slots[APPLICATION_SLOT] = () -> {
+            try {
+                action.run();
+            } finally {
+                application.run();
+            }
+        };
     }
 
     /** Runs the action when the JVM exits, after all of the application's shutdown hooks have finished. */

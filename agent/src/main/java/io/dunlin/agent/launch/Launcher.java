@@ -37,7 +37,7 @@ import java.util.function.BiFunction;
  *   <li>One thread starts the {@link AgentNode}, while another prepares the {@link JvmPatches}.
  *   <li>The main thread reports what the node is waiting for, and ends the JVM with status 1 if that takes too long.
  *   <li>The patches are activated, and the application starts.
- *   <li>When the JVM begins to exit, the endpoint's service stops sending new connections to it.
+ *   <li>Before the application's shutdown hooks, the endpoint's service stops sending new connections to it.
  *   <li>After the application's shutdown hooks, the node delivers the remaining data and leaves the cluster.
  * </ol>
  */
@@ -125,7 +125,7 @@ public final class Launcher {
                     return overlay;
                 })
                 .get();
-        Runtime.getRuntime().addShutdownHook(newThread("dunlin-drain", node::drainService));
+        jvm.runBeforeShutdownHooks(() -> runBounded("draining the service", node::drainService, STOP_TIMEOUT));
         // The start leaves tens of megabytes of garbage, which would stay resident in a program that allocates little.
         System.gc();
         heap.get().ifPresent(this::trimAfterStart);

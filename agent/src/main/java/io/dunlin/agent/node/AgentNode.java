@@ -116,7 +116,7 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall);
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, started::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted);
         started.awaitPeers(parts);
@@ -305,7 +305,7 @@ public final class AgentNode {
         return summary;
     }
 
-    /** Stops new connections to the JVM's service from reaching it. Existing connections continue. */
+    /** Stops new connections to the JVM's service from reaching it, and waits until its listeners can close. */
     public void drainService() {
         Member current = member;
         if (current != null) {
@@ -318,7 +318,6 @@ public final class AgentNode {
         Member.Attached parts = attached;
         try {
             if (parts != null) {
-                drainService();
                 new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
             }
         } catch (InterruptedException _) {

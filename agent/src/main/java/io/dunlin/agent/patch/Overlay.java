@@ -43,6 +43,9 @@ public interface Overlay {
                 .withFirewall(firewall());
     }
 
+    /** Notes that JMX is about to listen on a port, which does not mean that the application can serve. */
+    default void onManagementPort(int port) {}
+
     /** Returns whether the address is in one of the overlay's subnets. */
     boolean contains(InetAddress address);
 

@@ -87,6 +87,7 @@ class RoutedServerSocket extends ForwardingSocket {
 
     private SocketDelegate bindOverlay(InetAddress local, int localPort) throws IOException {
         SocketDelegate overlay = router.newOverlaySocket(true, options);
+        router.beforeListening(localPort);
         overlay.bind(local, localPort);
         return overlay;
     }

@@ -46,6 +46,13 @@ final class SocketRouter {
         return routing;
     }
 
+    /** Reports a port if the JDK's JMX agent is binding it. Only the caller tells, because some of its ports are random. */
+    void beforeListening(int port) {
+        if (StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.jmxremote.")))) {
+            overlay.onManagementPort(port);
+        }
+    }
+
     boolean isOverlayClosed() {
         return overlay.sockets().isClosed();
     }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Checks load balancing by sending HTTP requests from a workload to a service name. The backends must respond in
- * round-robin order. After a backend's node is killed, requests may fail only until the failure is detected.
+ * round-robin order. After a backend's node is killed, no new request may fail.
  */
 final class ServiceCheck {
     static final int HTTP_PORT = 80;
@@ -35,7 +35,7 @@ final class ServiceCheck {
     private static final int REQUESTS_BEFORE_KILL = 3;
 
     /** The request timeout during the failover check, in seconds. A request that times out counts as lost. */
-    private static final String FAILOVER_TIMEOUT = "1";
+    private static final String FAILOVER_TIMEOUT = "2";
 
     /**
      * The default request timeout, in seconds. It is long enough for a web server that is still warming up on a busy
@@ -120,8 +120,8 @@ final class ServiceCheck {
             while (before.size() < REQUESTS_BEFORE_KILL) {
                 before.add(next(requests));
             }
-            long killed = System.nanoTime();
             kill.run();
+            long killed = System.nanoTime();
             await(
                     victim.name() + " to become unhealthy",
                     service -> service.backends().stream()
@@ -134,12 +134,14 @@ final class ServiceCheck {
                 var request = next(requests);
                 (request.beganNanos() - found < 0 ? meanwhile : after).add(request);
             }
+            // A request that the victim had already accepted dies with it.
+            meanwhile.removeIf(request -> request.beganNanos() - killed < 0);
             var answers = after.stream().map(Request::answer).toList();
             boolean isBalanced = isRoundRobin(answers, names(others));
             add(
                     report,
                     "kill -9 of " + victim.host() + "'s node, the leader",
-                    lost(before) == 0 && isBalanced,
+                    lost(before) == 0 && lost(meanwhile) == 0 && isBalanced,
                     String.format(
                             Locale.ROOT,
                             "detected after %.1f s: %d of %d requests lost until then, %d of %d afterwards: %s",

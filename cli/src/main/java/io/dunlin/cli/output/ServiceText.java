@@ -63,9 +63,10 @@ public final class ServiceText {
         }
         service.labels().forEach((key, value) -> lines.add("  label: " + key + "=" + value));
         for (ServicesReply.Backend backend : service.backends()) {
+            List<String> avoided = backend.avoided();
             lines.add("  " + backend.name() + " on " + backend.node() + ": " + String.join(", ", backend.addresses())
                     + ", weight " + backend.weight() + ", " + state(backend) + ", flows from this node "
-                    + backend.flows());
+                    + backend.flows() + (avoided == null ? "" : ", avoided on " + String.join(", ", avoided)));
         }
         return lines;
     }

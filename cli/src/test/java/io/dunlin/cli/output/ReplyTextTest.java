@@ -41,7 +41,7 @@ class ReplyTextTest {
                 new ServicesReply.Health("tcp:8080", 500, 500, 3),
                 "n",
                 List.of("n"),
-                List.of(new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0, null)),
+                List.of(new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0, null, null)),
                 new PublishedPorts(published),
                 null,
                 null,

@@ -64,7 +64,7 @@ class ServiceRequestsTest extends NodeUnderControl {
         network.attach(EndpointSpec.named("web.1").service("web").weight(2).inMemory());
         network.attach(EndpointSpec.named("db").inMemory());
         var health = new ServicesReply.Health("tcp:8080", 500, 500, 3);
-        var backend = new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0, null);
+        var backend = new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0, null, null);
         var service = new ServicesReply.Service(
                 "backend",
                 "web",

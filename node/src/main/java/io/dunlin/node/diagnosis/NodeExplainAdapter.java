@@ -1,5 +1,7 @@
 package io.dunlin.node.diagnosis;
 
+import io.dunlin.lb.AvoidedPort;
+import io.dunlin.lb.Backend;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
@@ -152,6 +154,11 @@ public record NodeExplainAdapter(
         return attached.snapshot().stream()
                 .map(network -> network.state().spec())
                 .toList();
+    }
+
+    @Override
+    public Map<Backend, List<AvoidedPort>> avoided(int vni, String service) {
+        return directory().table().avoided(vni, service, env.nanoClock().getAsLong());
     }
 
     @Override

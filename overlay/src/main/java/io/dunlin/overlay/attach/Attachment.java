@@ -55,7 +55,7 @@ final class Attachment implements Closeable {
     }
 
     /** Blocks until the endpoint is attached and its service exists. */
-    Endpoint attach(EndpointSpec wanted) throws JoinRefusedException, InterruptedException {
+    Endpoint attach(EndpointSpec wanted, ApplicationPorts ports) throws JoinRefusedException, InterruptedException {
         progress.blockedBy(
                 hasManagers
                         ? "no manager of the swarm has allocated an address"
@@ -86,7 +86,7 @@ final class Attachment implements Closeable {
         while (service != null) {
             try {
                 define(service);
-                var started = new ServiceBackend(network, attached, service);
+                var started = new ServiceBackend(network, attached, service, ports);
                 started.start();
                 backend = started;
                 break;
@@ -164,18 +164,14 @@ final class Attachment implements Closeable {
                 .findAny();
     }
 
-    /** Stops new connections to the endpoint's service from reaching it. */
-    void drainService() {
-        ServiceBackend current = backend;
-        if (current != null) {
-            current.drain();
-        }
+    Optional<ServiceBackend> backend() {
+        return Optional.ofNullable(backend);
     }
 
     /** Releases the address, unless it is kept for the next JVM. Closing the node removes the endpoint in any case. */
     @Override
     public void close() throws IOException {
-        drainService();
+        backend().ifPresent(ServiceBackend::withdraw);
         Endpoint attached = endpoint;
         if (attached != null && !keepsAddress) {
             attached.close();

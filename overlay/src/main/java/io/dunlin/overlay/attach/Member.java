@@ -85,6 +85,7 @@ public final class Member implements Closeable {
     private final EndpointSettings wanted;
     private final Progress progress;
     private final Resources resources = new Resources();
+    private final ApplicationPorts ports = new ApplicationPorts();
 
     private volatile @Nullable Attachment attachment;
     private volatile @Nullable Attached running;
@@ -216,7 +217,7 @@ public final class Member implements Closeable {
                 progress);
         resources.add(started);
         setPolicy(network);
-        Endpoint endpoint = started.attach(wanted.spec());
+        Endpoint endpoint = started.attach(wanted.spec(), ports);
         attachment = started;
         return new Attached(node, network, endpoint, cluster.membership(), swarm);
     }
@@ -250,7 +251,7 @@ public final class Member implements Closeable {
         if (isDraining) {
             return Optional.of("draining");
         }
-        if (service != null && !ServiceBackend.isListening(parts.endpoint().socketHost(), runningSinceNanos)) {
+        if (service != null && !ports.isListening(parts.endpoint().socketHost(), runningSinceNanos)) {
             return Optional.of("the application does not listen on the overlay");
         }
         return service == null || parts.isBackendOf(service)
@@ -380,12 +381,22 @@ public final class Member implements Closeable {
         resources.add(resource);
     }
 
-    /** Stops new connections to the program's service from reaching it. Existing connections continue. */
+    /** Keeps a TCP port from counting as the sign that the program can serve. Call this before the port is opened. */
+    public void ignorePort(int port) {
+        ports.ignore(port);
+    }
+
+    /** Implements {@link io.dunlin.overlay.Overlay#drain}. */
     public void drainService() {
         isDraining = true;
-        Attachment current = attachment;
-        if (current != null) {
-            current.drainService();
+        Attached parts = running;
+        Optional<ServiceBackend> backend = Optional.ofNullable(attachment).flatMap(Attachment::backend);
+        try {
+            if (parts != null && backend.isPresent()) {
+                backend.get().drain(parts.node());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // The backend is withdrawn, and only the wait was cut short.
         }
     }
 

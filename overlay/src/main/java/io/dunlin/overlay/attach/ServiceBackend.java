@@ -1,5 +1,8 @@
 package io.dunlin.overlay.attach;
 
+import io.dunlin.node.OverlayNode;
+import io.dunlin.overlay.join.PeerConfirmation;
+import io.dunlin.node.PeerStatus;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
@@ -23,22 +26,25 @@ final class ServiceBackend {
     /** The longest time that a backend can drain. The JVM's exit ends it sooner. */
     private static final Duration DRAIN_TIME = Duration.ofDays(1);
 
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+    /** The time for the last connections to arrive, and for the application to read their requests. */
+    private static final Duration SETTLE_TIME = Duration.ofMillis(250);
 
-    /** A UDP port in the ephemeral range is usually a client's, so it counts only if nothing else listens by then. */
-    private static final Duration CLIENT_PORT_DELAY = Duration.ofMinutes(1);
+    /** Bounds the wait for an application that does not accept, and for peers that only gossip reaches. */
+    private static final Duration MAX_SETTLE_TIME = Duration.ofSeconds(1);
 
+    private final ApplicationPorts ports;
     private final OverlayNetwork network;
     private final Endpoint endpoint;
     private final String service;
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Guarded by the lock.
-    private boolean isRegistered;
+    // Written under the lock.
+    private volatile boolean isRegistered;
     private boolean isExiting;
 
-    ServiceBackend(OverlayNetwork network, Endpoint endpoint, String service) {
+    ServiceBackend(OverlayNetwork network, Endpoint endpoint, String service, ApplicationPorts ports) {
+ this.ports = ports;
         this.network = network;
         this.endpoint = endpoint;
         this.service = service;
@@ -62,18 +68,13 @@ final class ServiceBackend {
         SocketHost sockets = endpoint.socketHost();
         long begin = System.nanoTime();
         try {
-            while (!isListening(sockets, begin) && !sockets.isClosed()) {
+            while (!ports.isListening(sockets, begin) && !sockets.isClosed()) {
                 Thread.sleep(POLL_INTERVAL);
             }
             register();
         } catch (InterruptedException _) {
             LOG.warn("this JVM does not become a backend of service {}, because its thread was interrupted", service);
         }
-    }
-
-    static boolean isListening(SocketHost sockets, long begin) {
-        int limit = System.nanoTime() - begin < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
-        return sockets.withTcp(TcpStack::hasListeners) || sockets.withUdp(udp -> udp.hasBoundPortBelow(limit));
     }
 
     private void register() {
@@ -92,8 +93,8 @@ final class ServiceBackend {
         }
     }
 
-    /** Stops new connections from reaching the JVM. Existing ones continue. */
-    void drain() {
+    /** Stops new connections from reaching the JVM. Existing ones continue. Does not wait. */
+    void withdraw() {
         lock.lock();
         try {
             if (isRegistered && !isExiting && !endpoint.socketHost().isClosed()) {
@@ -102,6 +103,23 @@ final class ServiceBackend {
             isExiting = true;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Withdraws the backend, and waits until its listeners can close without resetting a connection. */
+    void drain(OverlayNode node) throws InterruptedException {
+        withdraw();
+        SocketHost sockets = endpoint.socketHost();
+        if (!isRegistered || sockets.isClosed() || !sockets.withTcp(TcpStack::hasListeners)) {
+            return;
+        }
+        PeerConfirmation.Result peers = PeerConfirmation.of(node).await(Duration.ZERO);
+        boolean isKnownToAll = node.peers().all().stream()
+                .allMatch(peer -> peer.state() != PeerStatus.State.ALIVE || peers.confirmed().contains(peer.name()));
+        long deadline = System.nanoTime() + MAX_SETTLE_TIME.toNanos();
+        Thread.sleep(isKnownToAll ? SETTLE_TIME : MAX_SETTLE_TIME);
+        while (sockets.withTcp(TcpStack::hasUnaccepted) && System.nanoTime() - deadline < 0) {
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

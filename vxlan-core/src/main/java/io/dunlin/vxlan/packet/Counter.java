@@ -41,7 +41,9 @@ public enum Counter {
     POLICY_AUDITED("packets that access rules in audit mode would have denied"),
     POLICY_FLOWS_EVICTED("flows opened by an endpoint with access rules that were evicted because its table was full"),
     MULTICAST_COPIES("copies made of multicast and broadcast packets, for local endpoints and for other nodes"),
-    GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints");
+    GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints"),
+    SYNS_REDISPATCHED("TCP SYNs sent to another backend, because one refused them or did not answer"),
+    SYNS_UNTRACKED("TCP SYNs that could not be redispatched, because too many handshakes were in progress");
 
     private final String description;
 

@@ -110,7 +110,10 @@ public enum DropReason {
     // ---- multicast
     NO_GROUP_MEMBERS("no other endpoint is known to be a member of the multicast group"),
     MULTICAST_RATE_LIMIT("the sender exceeds its limit for multicast copies or for membership reports"),
-    GROUP_MANAGEMENT("IGMP or MLD message that is not a valid membership report of a local endpoint");
+    GROUP_MANAGEMENT("IGMP or MLD message that is not a valid membership report of a local endpoint"),
+
+    // ---- redispatch
+    SERVICE_REDISPATCHED("a backend's refusal of a SYN, or its late answer, which is hidden from the client");
 
     private final String description;
 

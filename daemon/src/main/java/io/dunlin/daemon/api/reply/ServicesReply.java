@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
+import io.dunlin.lb.AvoidedPort;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -92,26 +93,26 @@ public record ServicesReply(List<Service> services) {
                 String network,
                 ServiceStatus status,
                 List<PublishedPort> published,
-                Function<BackendStatus, Readiness> readiness,
+                Function<BackendStatus, Backend> describe,
                 @Nullable ServiceAccess access) {
-            return of(network, status, published, readiness, access, null);
+            return of(network, status, published, describe, access, null);
         }
 
         /** Creates the reply entry for a swarm service. */
         public static Service of(
                 SwarmService service,
                 List<PublishedPort> published,
-                Function<BackendStatus, Readiness> readiness,
+                Function<BackendStatus, Backend> describe,
                 @Nullable ServiceAccess access) {
             var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
-            return of(service.network(), status, published, readiness, access, service);
+            return of(service.network(), status, published, describe, access, service);
         }
 
         private static Service of(
                 String network,
                 ServiceStatus status,
                 List<PublishedPort> published,
-                Function<BackendStatus, Readiness> readiness,
+                Function<BackendStatus, Backend> describe,
                 @Nullable ServiceAccess access,
                 @Nullable SwarmService swarm) {
             var spec = status.spec();
@@ -128,7 +129,7 @@ public record ServicesReply(List<Service> services) {
                     status.maker(),
                     status.nodes(),
                     status.backends().stream()
-                            .map(each -> Backend.of(each, readiness.apply(each)))
+                            .map(describe)
                             .toList(),
                     PublishedPorts.of(published),
                     swarm == null
@@ -172,6 +173,7 @@ public record ServicesReply(List<Service> services) {
      * @param state {@code healthy}, {@code draining} or {@code unhealthy}
      * @param flows the number of flows to this backend from clients on the replying node
      * @param readiness {@code starting}, or a text such as {@code ready except on 443/tcp}; null if the state says all
+     * @param avoided the ports on which the replying node avoids the backend, such as {@code 80/tcp (refused)}, or null
      */
     public record Backend(
             String name,
@@ -182,12 +184,13 @@ public record ServicesReply(List<Service> services) {
             int flows,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String readiness) {
+            String readiness,
+@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> avoided) {
         public Backend {
             addresses = List.copyOf(addresses);
         }
 
-        static Backend of(BackendStatus status, Readiness readiness) {
+        public static Backend of(BackendStatus status, Readiness readiness, List<AvoidedPort> avoided) {
             return new Backend(
                     status.name(),
                     status.node(),
@@ -195,7 +198,8 @@ public record ServicesReply(List<Service> services) {
                     status.weight(),
                     status.state().name().toLowerCase(Locale.ROOT),
                     status.flows(),
-                    readiness.equals(Readiness.READY) ? null : readiness.toString());
+                    readiness.equals(Readiness.READY) ? null : readiness.toString(),
+avoided.isEmpty() ? null : avoided.stream().map(AvoidedPort::toString).toList());
         }
     }
 }

@@ -73,7 +73,7 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
                 networkName,
                 status,
                 withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)),
-                network.services().readiness(service),
+                backends(network, service),
                 access(service, network.policies().get(service), List.of(networkName)));
     }
 
@@ -94,13 +94,19 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
         return ServiceAccess.of(policy, denied, audited);
     }
 
-    /** Returns the readiness of a service's backends, which this node knows only in the networks that it has joined. */
-    Function<BackendStatus, Readiness> readiness(String network, String service) {
+    /** Describes a service's backends. This node knows their details only in the networks that it has joined. */
+    Function<BackendStatus, ServicesReply.Backend> backends(String network, String service) {
         return node.networks().stream()
                 .filter(each -> each.spec().name().equalsIgnoreCase(network))
-                .map(each -> each.services().readiness(service))
+                .map(each -> backends(each, service))
                 .findFirst()
-                .orElse(_ -> Readiness.READY);
+                .orElse(each -> ServicesReply.Backend.of(each, Readiness.READY, List.of()));
+    }
+
+    private static Function<BackendStatus, ServicesReply.Backend> backends(OverlayNetwork network, String service) {
+        var readiness = network.services().readiness(service);
+        var avoided = network.services().avoided(service);
+        return each -> ServicesReply.Backend.of(each, readiness.apply(each), avoided.apply(each));
     }
 
     /**

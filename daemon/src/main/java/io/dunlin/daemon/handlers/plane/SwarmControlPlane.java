@@ -139,7 +139,7 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
         return ServicesReply.Service.of(
                 service,
                 published,
-                localServices.readiness(service.network(), service.spec().name()),
+                localServices.backends(service.network(), service.spec().name()),
                 localServices.access(service.spec().name(), service.policy(), networks));
     }
 }

@@ -116,7 +116,7 @@ class ServiceMapTest {
                 null,
                 "n",
                 List.of(),
-                List.of(new ServicesReply.Backend("db.1", "n", List.of(), 1, "healthy", 0, null)),
+                List.of(new ServicesReply.Backend("db.1", "n", List.of(), 1, "healthy", 0, null, null)),
                 PublishedPorts.of(published),
                 null,
                 "id",

@@ -1,5 +1,8 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.lb.AvoidedPort;
+import java.util.Map;
+import io.dunlin.lb.Backend;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
@@ -33,6 +36,9 @@ public interface NodeView {
 
     /** Returns the current services and DNS zones. Lock-free. */
     ServiceDirectory directory();
+
+    /** Returns the ports on which this node avoids backends of a service. */
+    Map<Backend, List<AvoidedPort>> avoided(int vni, String service);
 
     /** Returns the endpoint that has an address, on any node. Lock-free. */
     Optional<Identity> identity(int vni, IpAddress address);

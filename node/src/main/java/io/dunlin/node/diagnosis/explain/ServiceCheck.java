@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import java.util.stream.Collectors;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
@@ -85,13 +86,22 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
                     "give the backends an address in each subnet");
         } else {
             boolean hasUnhealthy = service.service().backends().stream().anyMatch(service::isUnhealthy);
-            report.add(
-                    Stage.BACKENDS,
-                    hasUnhealthy ? Status.WARNING : Status.OK,
-                    service.countBackends() + "; checking "
+String avoided = describeAvoided(service, port);
+report.add(Stage.BACKENDS, hasUnhealthy || !avoided.isEmpty() ? Status.WARNING : Status.OK,
+                    service.countBackends() + avoided + "; checking "
                             + (flows.size() == 1 ? flows.getFirst().backend() : flows.size() + " of them"));
         }
         return flows;
+    }
+
+    private String describeAvoided(ServiceState service, Port port) {
+        return node.avoided(source.vni(), service.name()).entrySet().stream()
+                .flatMap(backend -> backend.getValue().stream()
+                        .filter(avoided -> port.isTcp() && avoided.port() == port.number())
+                        .map(avoided -> "; the virtual IP avoids " + backend.getKey().name() + " on " + avoided))
+                .sorted()
+                .limit(MAX_FLOWS)
+                .collect(Collectors.joining());
     }
 
     /** Reports a service that has no backend for the port. The reason is often at a backend's listener. */

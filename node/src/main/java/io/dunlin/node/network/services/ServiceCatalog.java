@@ -1,5 +1,8 @@
 package io.dunlin.node.network.services;
 
+import io.dunlin.lb.AvoidedPort;
+import java.util.function.LongSupplier;
+import io.dunlin.lb.Backend;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
@@ -27,7 +30,7 @@ public record ServiceCatalog(
         @GuardedBy("lock") KnownServices services,
         @GuardedBy("lock") Identities identities,
         AtomicReference<ServiceTable> table,
-        AtomicReference<ServiceDirectory> directory) {
+        AtomicReference<ServiceDirectory> directory, LongSupplier nanoClock) {
     public List<ServiceStatus> all() {
         synchronized (lock) {
             return services.all(network.vni());
@@ -47,11 +50,18 @@ public record ServiceCatalog(
 
     /** Returns a snapshot of the readiness of a service's backends. Lock-free. */
     public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
-        var byNodeAndName = new HashMap<List<String>, Readiness>();
-        table.getAcquire()
-                .readiness(network.vni().value(), service)
-                .forEach((backend, readiness) -> byNodeAndName.put(List.of(backend.node(), backend.name()), readiness));
-        return backend -> byNodeAndName.getOrDefault(List.of(backend.node(), backend.name()), Readiness.READY);
+        return byStatus(table.getAcquire().readiness(network.vni().value(), service), Readiness.READY);
+    }
+
+    /** Returns a snapshot of the ports on which this node avoids a service's backends. */
+    public Function<ServiceStatus.BackendStatus, List<AvoidedPort>> avoided(String service) {
+        return byStatus(table.getAcquire().avoided(network.vni().value(), service, nanoClock.getAsLong()), List.of());
+    }
+
+    private static <T> Function<ServiceStatus.BackendStatus, T> byStatus(Map<Backend, T> values, T otherwise) {
+        var byNodeAndName = new HashMap<List<String>, T>();
+        values.forEach((backend, value) -> byNodeAndName.put(List.of(backend.node(), backend.name()), value));
+        return backend -> byNodeAndName.getOrDefault(List.of(backend.node(), backend.name()), otherwise);
     }
 
     public AutoCloseable watch(ServiceWatcher watcher) {

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.lb.Redispatcher;
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.packet.capture.Tap;
@@ -155,9 +156,7 @@ public final class OutboundPath {
             trace.received(batch, device.name());
         }
         ForwardingTable.Network network = table.network(vni);
-        hasServices = services.hasServices(vni);
-        hasIsolation = services.isolation().covers(vni);
-        hasRules = policy.covers(vni);
+        selectStages(vni);
         boolean isPrefetched = hasServices && network != null && received > 1 && services.isLarge();
         if (isPrefetched) {
             prefetch(vni);
@@ -203,6 +202,12 @@ public final class OutboundPath {
         return multicast;
     }
 
+    private void selectStages(int vni) {
+        hasServices = services.hasServices(vni);
+        hasIsolation = services.isolation().covers(vni);
+        hasRules = policy.covers(vni);
+    }
+
     private void check(int i) {
         IpCheck.check(batch, i);
         if (!batch.isDropped(i)) {
@@ -246,23 +251,61 @@ public final class OutboundPath {
         egress.clear(batch);
         sweep.run(batch, nowNanos);
         for (int i = 0; i < batch.count(); i++) {
-            ForwardingTable.Network network = table.network(sweep.vni(i));
-            if (network == null) {
-                batch.drop(i, DropReason.UNKNOWN_VNI);
-                continue;
-            }
-            Route route = PacketRoute.ofDestination(batch, i, sweep.vni(i), table);
-            switch (route == null ? services.clients().ingress(sweep.vni(i)) : route) {
-                case Route.Local local -> egress.toDevice(i, local);
-                case Route.Remote remote -> {
-                    long from = MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, i));
-                    encapsulate(i, from, remote, network);
-                    egress.toUnderlay(batch, i, network, nowNanos);
-                }
-                case null, default -> batch.drop(i, DropReason.UNKNOWN_DESTINATION);
+            sendUnchecked(i, sweep.vni(i), table, nowNanos);
+        }
+        flush();
+    }
+
+    /** Sends the SYNs that move on to another backend, and the RSTs that follow. Must be called between two batches. */
+    public void redispatch(Redispatcher redispatcher, ForwardingTable table, long nowNanos) {
+        egress.clear(batch);
+        redispatcher.run(batch, nowNanos);
+        for (int i = 0; i < batch.count(); i++) {
+            check(i);
+            if (services.isFromService(batch, i, redispatcher.vni(i))) {
+                sendUnchecked(i, redispatcher.vni(i), table, nowNanos);
+            } else {
+                sendAsClient(i, redispatcher.vni(i), table, nowNanos);
             }
         }
         flush();
+        policy.sendRefusals(table, nowNanos);
+    }
+
+    /** Runs a packet that the load balancer has generated for a client through all stages that follow it. */
+    private void sendAsClient(int i, int vni, ForwardingTable table, long nowNanos) {
+        ForwardingTable.Network network = table.network(vni);
+        Route from = PacketRoute.ofSource(batch, i, vni, table);
+        if (network == null || !((from == null ? services.clients().ingress(vni) : from) instanceof Route.Local own)) {
+            batch.drop(i, DropReason.SERVICE_NO_FLOW); // The client has been detached.
+            return;
+        }
+        selectStages(vni);
+        isRewritten = true;
+        policy.read(i);
+        boolean isFollowed = recorder.begin(batch, i, vni, false, nowNanos);
+        route(i, own, from == null, network, table, null, nowNanos);
+        if (isFollowed) {
+            recorder.end(batch, i, table, nowNanos);
+        }
+    }
+
+    private void sendUnchecked(int i, int vni, ForwardingTable table, long nowNanos) {
+        ForwardingTable.Network network = table.network(vni);
+        if (network == null) {
+            batch.drop(i, DropReason.UNKNOWN_VNI);
+            return;
+        }
+        Route route = PacketRoute.ofDestination(batch, i, vni, table);
+        switch (route == null ? services.clients().ingress(vni) : route) {
+            case Route.Local local -> egress.toDevice(i, local);
+            case Route.Remote remote -> {
+                long from = MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, i));
+                encapsulate(i, from, remote, network);
+                egress.toUnderlay(batch, i, network, nowNanos);
+            }
+            case null, default -> batch.drop(i, DropReason.UNKNOWN_DESTINATION);
+        }
     }
 
     /** Starts capturing packets, or stops if the tap is null. Must be called between two batches. */
@@ -350,9 +393,13 @@ public final class OutboundPath {
         if (hasRules) {
             policy.read(i);
         }
-        if (hasServices && !balance(i, own, vni, trace, nowNanos)) {
-            return;
+        if (!hasServices || balance(i, own, vni, trace, nowNanos)) {
+            route(i, own, isExternalSource, network, table, trace, nowNanos);
         }
+    }
+
+    private void route(int i, Route.Local own, boolean isExternalSource, ForwardingTable.Network network, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        int vni = network.vni().value();
         Route route = PacketRoute.ofDestination(batch, i, vni, table);
         if (route == null && hasServices) {
             route = toClient(i, vni, table, nowNanos);

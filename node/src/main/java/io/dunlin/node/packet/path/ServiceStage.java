@@ -1,5 +1,9 @@
 package io.dunlin.node.packet.path;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.lb.Redispatcher;
+import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.Balancer;
 import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.node.packet.flows.FlowRecorder;
@@ -15,6 +19,7 @@ import io.dunlin.vxlan.packet.PacketBatch;
  */
 public final class ServiceStage {
     private final ServedNetworks networks;
+    private final AtomicReference<ServiceTable> table;
     private final Balancer balancer;
     private final ClientStage clients;
     private final Isolation isolation;
@@ -23,6 +28,7 @@ public final class ServiceStage {
 
     public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
         this.networks = shared.networks();
+        this.table = shared.table();
         this.isolation = shared.isolation();
         this.policy = new PolicyStage(shared.guards(), counters);
         this.recorder = new FlowRecorder(shared.recent(), shared.guards(), shared.table());
@@ -36,6 +42,17 @@ public final class ServiceStage {
      */
     ClientStage clients() {
         return clients;
+    }
+
+    /** See {@link Balancer#enableRedispatch}. */
+    public Redispatcher enableRedispatch(int slots) {
+        return balancer.enableRedispatch(slots);
+    }
+
+    /** Returns whether the packet's source is a virtual IP. */
+    boolean isFromService(PacketBatch batch, int index, int vni) {
+        long high = IpHeader.sourceHigh(batch.memory(), batch.start(index));
+        return table.getAcquire().serviceAt(vni, high, PacketRoute.sourceLow(batch, index)) != null;
     }
 
     Isolation isolation() {

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.lb.Redispatcher;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -55,6 +56,7 @@ final class SynReset {
                 0,
                 acknowledgment,
                 flags);
+        memory.u16(tcp + TcpHeader.URGENT_POINTER, Redispatcher.FINAL_REFUSAL);
         long sum = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, TcpHeader.LENGTH)
                 + InternetChecksum.sum(memory, tcp, TcpHeader.LENGTH);
         TcpHeader.setChecksum(memory, tcp, InternetChecksum.finish(sum));

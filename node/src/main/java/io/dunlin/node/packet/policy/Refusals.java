@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.policy;
 
+import io.dunlin.lb.Redispatcher;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -103,6 +104,7 @@ public final class Refusals {
         int from = isToSender ? packet.destinationPort : packet.sourcePort;
         int to = isToSender ? packet.sourcePort : packet.destinationPort;
         TcpHeader.write(memory, tcp, from, to, sequence, acknowledgment, TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK);
+        memory.u16(tcp + TcpHeader.URGENT_POINTER, Redispatcher.FINAL_REFUSAL);
         long sum = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, TcpHeader.LENGTH)
                 + InternetChecksum.sum(memory, tcp, TcpHeader.LENGTH);
         TcpHeader.setChecksum(memory, tcp, InternetChecksum.finish(sum));

@@ -170,6 +170,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         this.earlySyns = new EarlySyns(table::getAcquire, prober::onUnknownSource);
         inbound.keepEarlySyns(earlySyns);
         var alarms = new ArrayList<Worker.Alarm>(List.of(new HeldPacketsAlarm()));
+        alarms.add(new RedispatchAlarm(stage.enableRedispatch(outboundBatch.slots()), outbound, table));
         if (number == 0) {
             alarms.add(new SweepAlarm(services, outbound, BATCH, table, nanoClock.getAsLong()));
         }

@@ -76,7 +76,9 @@ final class WarmUpServices {
         }
         var flows = new FlowTable(FlowTable.LEAST_FLOWS, () -> 0);
         var shared = new ServiceFlows(flows, new AtomicReference<>(table), networks).with(rules.guards());
-        return new ServiceStage(shared, counters, limit);
+        var stage = new ServiceStage(shared, counters, limit);
+        var _ = stage.enableRedispatch(1); // Code that was compiled without it would be discarded at the first reply.
+        return stage;
     }
 
     /** Gives access rules to the endpoints in the networks with services. Idempotent. */

@@ -9,11 +9,11 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** Builds TCP RST segments (RFC 9293 section 3.10.7.1). */
-final class TcpReset {
+/** Builds TCP RSTs (RFC 9293 section 3.10.7.1), and copies of SYNs. */
+final class TcpSegments {
     private static final int TTL = 64;
 
-    private TcpReset() {}
+    private TcpSegments() {}
 
     /**
      * Overwrites a TCP packet in place with a RST addressed to its sender. The packet must have passed {@code IpCheck}.
@@ -22,7 +22,7 @@ final class TcpReset {
      * @param answer receives the RST's five-tuple
      * @return false if the packet is itself a RST, which is never answered; the packet is then unchanged
      */
-    static boolean answer(PacketBatch batch, int index, FiveTuple packet, FiveTuple answer) {
+    static boolean answerWithReset(PacketBatch batch, int index, FiveTuple packet, FiveTuple answer) {
         Memory memory = batch.memory();
         int tcp = packet.transport;
         int flags = TcpHeader.flags(memory, tcp);
@@ -59,10 +59,23 @@ final class TcpReset {
      *
      * @return the index of the RST in the batch
      */
-    static int append(PacketBatch batch, FiveTuple tuple, int sequence, int acknowledgment) {
+    static int appendReset(PacketBatch batch, FiveTuple tuple, int sequence, int acknowledgment) {
         int reset = TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;
         int tcp = write(batch.memory(), batch.nextStart(), tuple, sequence, acknowledgment, reset);
         int index = batch.append(headers(tuple.addresses));
+        batch.setTransport(index, IpProtocol.TCP, tcp);
+        return index;
+    }
+
+    /** Like {@link #appendReset}, for a segment without data whose header is a copy of the given one. */
+    static int appendCopy(PacketBatch batch, FiveTuple tuple, byte[] header, int length) {
+        Memory memory = batch.memory();
+        int ip = batch.nextStart();
+        int tcp = writeIp(memory, ip, tuple.addresses, length);
+        memory.put(tcp, header, 0, length);
+        memory.u16(tcp + TcpHeader.DESTINATION_PORT, tuple.destinationPort);
+        writeChecksum(memory, ip, tcp, length);
+        int index = batch.append(tcp + length - ip);
         batch.setTransport(index, IpProtocol.TCP, tcp);
         return index;
     }
@@ -73,10 +86,23 @@ final class TcpReset {
     }
 
     private static int write(Memory memory, int ip, FiveTuple tuple, int sequence, int acknowledgment, int flags) {
-        Addresses addresses = tuple.addresses;
+        int tcp = writeIp(memory, ip, tuple.addresses, TcpHeader.LENGTH);
+        TcpHeader.write(memory, tcp, tuple.sourcePort,  tuple.destinationPort, sequence, acknowledgment, flags);
+        writeChecksum(memory, ip, tcp, TcpHeader.LENGTH);
+        return tcp;
+    }
+
+    private static void writeChecksum(Memory memory, int ip, int tcp, int length) {
+        TcpHeader.setChecksum(memory, tcp, 0);
+        long pseudo = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, length);
+        TcpHeader.setChecksum(memory, tcp, InternetChecksum.finish(pseudo + InternetChecksum.sum(memory, tcp, length)));
+    }
+
+    /** Returns the offset of the TCP header. */
+    private static int writeIp(Memory memory, int ip, Addresses addresses, int length) {
         int tcp;
         if (IpAddress.isIpv4(addresses.sourceHigh, addresses.sourceLow)) {
-            int bytes = Ipv4Header.LENGTH + TcpHeader.LENGTH;
+            int bytes = Ipv4Header.LENGTH + length;
             int from = (int) addresses.sourceLow;
             Ipv4Header.write(memory, ip, bytes, TTL, IpProtocol.TCP, from, (int) addresses.destinationLow);
             tcp = ip + Ipv4Header.LENGTH;
@@ -84,8 +110,7 @@ final class TcpReset {
             Ipv6Header.write(
                     memory,
                     ip,
-                    TcpHeader.LENGTH,
-                    IpProtocol.TCP,
+length,                    IpProtocol.TCP,
                     TTL,
                     addresses.sourceHigh,
                     addresses.sourceLow,
@@ -93,10 +118,6 @@ final class TcpReset {
                     addresses.destinationLow);
             tcp = ip + Ipv6Header.LENGTH;
         }
-        TcpHeader.write(memory, tcp, tuple.sourcePort, tuple.destinationPort, sequence, acknowledgment, flags);
-        long pseudo = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, TcpHeader.LENGTH);
-        TcpHeader.setChecksum(
-                memory, tcp, InternetChecksum.finish(pseudo + InternetChecksum.sum(memory, tcp, TcpHeader.LENGTH)));
         return tcp;
     }
 }

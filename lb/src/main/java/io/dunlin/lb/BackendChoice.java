@@ -1,0 +1,87 @@
+package io.dunlin.lb;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the backend of a flow. The service's strategy decides, among the backends that the flow can use. An avoided
+ * backend is chosen only for a trial, or if there is no other. Confined to one worker, which must hold the lock of the
+ * client's shard. Allocation-free.
+ */
+final class BackendChoice {
+    private final FlowTable flows;
+    private final Predicate<Member> isUsable = this::isUsable;
+    private final Predicate<Member> isPreferred = member -> !isAvoided(member) && isUsable(member);
+
+    // The flow for which a backend is being chosen.
+    private FlowKey key;
+    private int target;
+    private long nowNanos;
+    private @Nullable ServiceTable table;
+    private @Nullable Handshake tried;
+
+    BackendChoice(FlowTable flows) {
+        this.flows = flows;
+        this.key = flows.newKey();
+    }
+
+    /**
+     * Returns the backend for a new flow, or null if none is available.
+     *
+     * @param mayTry whether the flow may be a trial of an avoided backend, because it would be redispatched
+     */
+    @Nullable
+    Member first(VirtualService service, FlowKey client, int backendPort, boolean mayTry, ServiceTable services, long now) {
+        set(client, backendPort, null, services, now);
+        Candidates candidates = service.candidates(key.isIpv4());
+        Member member = candidates.select(key);
+        boolean takesTurn = member != null
+                && member.isOpen(tcpPort())
+                && isFree(member)
+                && (!isAvoided(member) || mayTry && member.history().claimTrial(target, now));
+        return takesTurn ? member : substitute(candidates);
+    }
+
+    /** Returns a backend that the handshake has not tried, or null if there is none. */
+    @Nullable
+    Member next(VirtualService service, Handshake handshake, ServiceTable services, long now) {
+        set(handshake.key, handshake.backendPort, handshake, services, now);
+        return substitute(service.candidates(key.isIpv4()));
+    }
+
+    private void set(FlowKey client, int backendPort, @Nullable Handshake handshake, ServiceTable services, long now) {
+        key = client;
+        target = backendPort;
+        tried = handshake;
+        table = services;
+        nowNanos = now;
+    }
+
+    private @Nullable Member substitute(Candidates candidates) {
+        Member preferred = candidates.substitute(key, isPreferred);
+        return preferred != null ? preferred : candidates.substitute(key, isUsable);
+    }
+
+    /** Only TCP ports can be closed or avoided. */
+    private int tcpPort() {
+        return key.protocol == IpProtocol.TCP ? target : Candidates.ANY_PORT;
+    }
+
+    private boolean isAvoided(Member member) {
+        return key.protocol == IpProtocol.TCP && member.history().isAvoided(target, nowNanos);
+    }
+
+    private boolean isUsable(Member member) {
+        IpAddress address = member.address(key.isIpv4());
+        return member.isOpen(tcpPort())
+                && (tried == null || tried.attemptAt(address.high(), address.low()) == null)
+                && isFree(member);
+    }
+
+    private boolean isFree(Member member) {
+        return FlowTable.isFree(flows.shard(key), key, member, target, nowNanos, Objects.requireNonNull(table));
+    }
+}

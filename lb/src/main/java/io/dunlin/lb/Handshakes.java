@@ -1,0 +1,80 @@
+package io.dunlin.lb;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handshakes in progress in one shard of the flow table. Most last for one round trip, so there are few, and a
+ * linear search suffices. The pool grows on demand and never shrinks. Guarded by the shard's lock.
+ */
+final class Handshakes {
+    static final int CAPACITY = 64;
+
+    private final long seed;
+
+    /** The first {@link #size} elements are in use. */
+    private final List<Handshake> pool = new ArrayList<>();
+
+    private int size;
+
+    Handshakes(long seed) {
+        this.seed = seed;
+    }
+
+    int size() {
+        return size;
+    }
+
+    Handshake get(int index) {
+        return pool.get(index);
+    }
+
+    /** Returns the client's handshake with a port of a service, or null if there is none. */
+    @Nullable
+    Handshake find(FlowKey client, int service, int vipPort) {
+        for (int i = 0; i < size; i++) {
+            Handshake each = pool.get(i);
+            if (each.key.isSame(client) && each.service == service && each.vipPort == vipPort) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the client's handshake that a backend's segment answers, or null if there is none. */
+    @Nullable
+    Handshake findAnswered(FlowKey client, int backendPort, int acknowledgment) {
+        for (int i = 0; i < size; i++) {
+            Handshake each = pool.get(i);
+            if (each.nextSequence == acknowledgment && each.backendPort == backendPort && each.key.isSame(client)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns a handshake that the caller must {@linkplain Handshake#begin begin}, or null if clients wait for all. */
+    @Nullable
+    Handshake claim(long now) {
+        if (size < CAPACITY) {
+            if (size == pool.size()) {
+                pool.add(new Handshake(new FlowKey(seed)));
+            }
+            return pool.get(size++);
+        }
+        for (int i = 0; i < size; i++) {
+            if (pool.get(i).isAccepted) {
+                pool.get(i).giveUp(now);
+                return pool.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Removes a handshake, and moves the last one to its index. */
+    void remove(Handshake handshake) {
+        Collections.swap(pool, pool.indexOf(handshake), --size);
+    }
+}

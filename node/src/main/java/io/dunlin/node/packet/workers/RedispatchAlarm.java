@@ -1,0 +1,25 @@
+package io.dunlin.node.packet.workers;
+
+import java.util.concurrent.atomic.AtomicReference;
+import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.node.packet.path.OutboundPath;
+import io.dunlin.lb.Redispatcher;
+
+/** Runs a worker's {@link Redispatcher} when it is due. */
+record RedispatchAlarm(Redispatcher redispatcher, OutboundPath outbound, AtomicReference<ForwardingTable> routes)
+        implements Worker.Alarm {
+    @Override
+    public boolean isSet() {
+        return redispatcher.isPending();
+    }
+
+    @Override
+    public long dueNanos() {
+        return redispatcher.dueNanos();
+    }
+
+    @Override
+    public void fire(long nowNanos) {
+        outbound.redispatch(redispatcher, routes.getAcquire(), nowNanos);
+    }
+}
