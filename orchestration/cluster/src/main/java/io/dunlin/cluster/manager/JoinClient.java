@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
@@ -60,7 +61,7 @@ public final class JoinClient {
         try (Link link = connect(token, member, host)) {
             return request(link, RpcMethod.JOIN_TEMPORARY, token, name, keys);
         } catch (RejectedException e) {
-            throw e.isUnknownRequest()
+            throw e.code() == RejectionCode.UNKNOWN_REQUEST
                     ? new RejectedException("this swarm does not support temporary nodes yet: upgrade its managers")
                     : e;
         }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RejectedException;
 import java.time.Duration;
 
@@ -10,12 +11,6 @@ import java.time.Duration;
 final class ManagerContact {
     /** Outages shorter than this are not reported, so that a leader election or a manager restart raises no error. */
     static final Duration GRACE = Duration.ofSeconds(5);
-
-    /**
-     * Part of the error message for a clone, which must not change. Managers up to version 0.3.0 may blame the
-     * original. Their message ends differently, so a node only reports it, and keeps its tasks.
-     */
-    static final String CLONE = " is running twice, and this process is the clone: it started later";
 
     /** How long the managers need to expose a clone: its polls must alternate with the original's a few times. */
     static final Duration PROBATION = Duration.ofSeconds(2);
@@ -57,8 +52,8 @@ final class ManagerContact {
 
     void onRejected(RejectedException rejection) {
         isEstablished = false;
-        isRemoved |= rejection.isRemoval();
-        isClone |= String.valueOf(rejection.getMessage()).contains(CLONE);
+        isRemoved |= rejection.code() == RejectionCode.REMOVED;
+        isClone |= rejection.code() == RejectionCode.CLONE;
         problem = explain(rejection);
     }
 
@@ -68,7 +63,7 @@ final class ManagerContact {
      */
     static String explain(RejectedException rejection) {
         String text = String.valueOf(rejection.getMessage());
-        return rejection.isUnknownNode()
+        return rejection.code() == RejectionCode.UNKNOWN_NODE
                 ? "the managers do not know this node, because they were restored from a backup taken before it joined:"
                         + " run \"overlay-node swarm leave --force\" here, and join again"
                 : text;

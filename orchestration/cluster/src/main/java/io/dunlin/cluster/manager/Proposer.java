@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
@@ -70,10 +71,10 @@ record Proposer(Consensus consensus, AddressBook managers, RpcClient rpc, Host h
                 // A worker treats a rejection as permanent, but fails over to the next manager after any other error.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; use another manager in the meantime")
-                        : new RejectedException(text);
+                        : new RejectedException(RejectionCode.OUTAGE, text);
             }
             if (host.isExpired(deadline)) {
-                throw new RejectedException(describeNoQuorum());
+                throw new RejectedException(RejectionCode.OUTAGE, describeNoQuorum());
             }
             host.pause(RETRY_INTERVAL);
         }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.rpc.RejectedException;
@@ -41,7 +42,7 @@ final class Readmission {
 
     /** Schedules an attempt if a rejection shows that the node is no longer a member. */
     void onRejected(RejectedException rejection) {
-        isDue |= rejection.isRemoval() || rejection.isUnknownNode();
+        isDue |= rejection.code() == RejectionCode.REMOVED || rejection.code() == RejectionCode.UNKNOWN_NODE;
     }
 
     /**
@@ -57,7 +58,7 @@ final class Readmission {
                 isDue = false;
                 return Optional.of(granted);
             } catch (RejectedException e) {
-                if (!e.isDeparture()) {
+                if (e.code() != RejectionCode.JOIN_OF_DEPARTED_NODE) {
                     refusal = finalCause(e);
                     throw e;
                 }
@@ -68,11 +69,11 @@ final class Readmission {
     }
 
     private static Optional<String> finalCause(RejectedException rejection) {
-        if (rejection.isOutage() || rejection.isUnknownNode()) { // The latter comes from a replica that lags.
+        if (rejection.code() == RejectionCode.OUTAGE || rejection.code() == RejectionCode.UNKNOWN_NODE) { // The latter comes from a replica that lags.
             return Optional.empty();
         }
         return Optional.of(
-                rejection.isJoinOfRemovedNode()
+                rejection.code() == RejectionCode.JOIN_OF_REMOVED_NODE
                         ? "an operator has removed it with \"node rm\""
                         : String.valueOf(rejection.getMessage()));
     }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.JoinToken;
@@ -79,7 +80,7 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
                             new Command.AddScopedNode(entry, grant.token().get()))
                     : isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
-                throw new RejectedException(text);
+                throw new RejectedException(codeOfRefusedJoin(node), text);
             }
             waitFor(node);
             NodeEntry joined = require(node);
@@ -97,6 +98,17 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
+    }
+
+    /** Asks the state, because outcomes are stored in it, and thus cannot gain a code. */
+    private RejectionCode codeOfRefusedJoin(String node) throws IOException {
+        catchUp(); // The leader may have refused because of an entry that this replica has not applied yet.
+        return store.read(state -> {
+            if (state.hasDeparted(node)) {
+                return RejectionCode.JOIN_OF_DEPARTED_NODE;
+            }
+            return state.wasRemoved(node) ? RejectionCode.JOIN_OF_REMOVED_NODE : RejectionCode.OTHER;
+        });
     }
 
     private Outcome addTemporary(NodeEntry entry) throws IOException {
@@ -214,7 +226,7 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
     }
 
     private NodeEntry require(String id) throws IOException {
-        return find(id).orElseThrow(() -> new RejectedException("node " + id + " is no part of this swarm"));
+        return find(id).orElseThrow(() -> RejectedException.unknownNode(id));
     }
 
     private Duration validity(NodeEntry node) throws IOException {

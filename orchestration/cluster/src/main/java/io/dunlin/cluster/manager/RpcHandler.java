@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Subject;
@@ -211,11 +212,11 @@ final class RpcHandler implements RpcServer.Handler {
                 && components.store.read(state -> components.consensus.applied() >= since
                         && state.node(node).isEmpty())) {
             // The managers were restored from a backup taken before this node joined.
-            throw new RejectedException("node " + node + " is no part of this swarm");
+            throw RejectedException.unknownNode(node);
         }
         if (components.store.read(
                 state -> components.clones.isClone(state, node, poll.incarnation(), poll.uptimeNanos()))) {
-            throw new RejectedException("node " + node + ManagerContact.CLONE
+            throw new RejectedException(RejectionCode.CLONE, "node " + node + " is running twice, and this process is the clone: it started later"
                     + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
@@ -299,7 +300,7 @@ final class RpcHandler implements RpcServer.Handler {
         }
         if (found.isEmpty()) {
             throw new RejectedException(
-                    "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
+                    RejectionCode.UNKNOWN_NETWORK, "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
         }
         return found.get().toBytes();
     }

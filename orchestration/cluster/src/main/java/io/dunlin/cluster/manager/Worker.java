@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
@@ -199,7 +200,7 @@ public final class Worker implements Closeable {
                     var _ = link.call(watch(new byte[0], VersionedUpdate.NO_VERSION), CONNECT_TIMEOUT);
                 }
             } catch (RejectedException e) {
-                throw new RejectedException(ManagerContact.explain(e));
+                throw new RejectedException(e.code(), ManagerContact.explain(e));
             } catch (IOException e) { // This is also thrown for a manager that was found but has no leader yet.
                 failure = failure instanceof UntrustedPeerException ? failure : e;
             }
@@ -285,7 +286,7 @@ public final class Worker implements Closeable {
      */
     public Outcome change(Command command) throws IOException {
         if (contact.isClone()) {
-            throw new RejectedException(contact.problem()); // The managers would apply it to the original.
+            throw new RejectedException(RejectionCode.CLONE, contact.problem()); // The managers would apply it to the original.
         }
         boolean isExtended = view().filter(NodeView::isExtended).isPresent();
         return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));

@@ -167,9 +167,12 @@ public final class Link implements Closeable {
         return frame;
     }
 
-    static byte[] encodeResponse(byte @Nullable [] content, String rejection) {
-        var out = new ByteWriter().bool(content != null);
-        return (content == null ? out.string(rejection) : out.byteArray(content)).toBytes();
+    static byte[] encodeResponse(byte[] content) {
+        return new ByteWriter().bool(true).byteArray(content).toBytes();
+    }
+
+    static byte[] encodeRejection(RejectedException rejection) {
+        return rejection.writeTo(new ByteWriter().bool(false)).toBytes();
     }
 
     /**
@@ -184,7 +187,7 @@ public final class Link implements Closeable {
         try {
             var reply = new ByteReader(receive(MAX_FRAME_BYTES));
             if (!reply.bool()) {
-                throw new RejectedException(reply.string());
+                throw RejectedException.read(reply);
             }
             return new ByteReader(reply.byteArray());
         } catch (MalformedBytesException e) {

@@ -267,11 +267,11 @@ public final class RpcServer implements Closeable {
     private static byte[] reply(Handler handler, Optional<X509Certificate> presented, byte[] request)
             throws IOException {
         try {
-            return Link.encodeResponse(handler.handle(presented, request), "");
+            return Link.encodeResponse(handler.handle(presented, request));
         } catch (RejectedException e) {
-            return Link.encodeResponse(null, String.valueOf(e.getMessage()));
+            return Link.encodeRejection(e);
         } catch (MalformedBytesException e) {
-            return Link.encodeResponse(null, "this manager cannot parse the request, so upgrade it: " + e.getMessage());
+            return Link.encodeRejection(new RejectedException(RejectionCode.UNKNOWN_REQUEST, "this manager cannot parse the request, so upgrade it: " + e.getMessage()));
         }
     }
 

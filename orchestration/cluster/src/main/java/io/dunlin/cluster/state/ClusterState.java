@@ -179,7 +179,12 @@ public final class ClusterState {
 
     /** Returns whether a node with this ID has been removed, and therefore must not be admitted again. */
     public boolean wasRemoved(String node) {
-        return data.nodes.wasRemoved(node) || data.temporary.hasDeparted(node);
+        return data.nodes.wasRemoved(node) || hasDeparted(node);
+    }
+
+    /** Returns whether the node was temporary, and has left or was dropped without an operator removing it. */
+    public boolean hasDeparted(String node) {
+        return data.temporary.hasDeparted(node);
     }
 
     public TemporaryNodes temporaryNodes() {

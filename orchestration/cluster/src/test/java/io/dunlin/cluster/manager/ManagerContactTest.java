@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.rpc.RejectedException;
@@ -45,7 +46,7 @@ class ManagerContactTest {
 
     @Test
     void theVerdictOutlastsTheProbation() {
-        contact.onRejected(new RejectedException("node n" + ManagerContact.CLONE));
+        contact.onRejected(new RejectedException(RejectionCode.CLONE, "node n is the clone"));
         now += ManagerContact.GRACE.toNanos();
         assertThat(contact.isClone()).isTrue();
         assertThat(contact.mayBeClone()).isTrue();

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -62,7 +63,7 @@ final class ReplacedNetworks {
             }
             return true;
         } catch (IOException e) {
-            return !(e instanceof RejectedException rejection && rejection.isUnknownNetwork(name));
+            return !(e instanceof RejectedException rejection && rejection.code() == RejectionCode.UNKNOWN_NETWORK);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinAbortedException;
@@ -67,7 +68,7 @@ public final class SwarmJoin {
 
     /** Returns whether an attempt failed because a manager has rejected it for good, or belongs to another swarm. */
     public static boolean isRejection(IOException failure) {
-        return (failure instanceof RejectedException rejected && !rejected.isOutage())
+        return (failure instanceof RejectedException rejected && rejected.code() != RejectionCode.OUTAGE)
                 || failure instanceof UntrustedPeerException;
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
@@ -97,7 +98,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         try {
             return describe(member.network(name), List.of(), RevisionCheck.UNKNOWN);
         } catch (RejectedException e) {
-            if (e.isUnknownNetwork(name)) {
+            if (e.code() == RejectionCode.UNKNOWN_NETWORK) {
                 throw notFound(name);
             }
             throw e;

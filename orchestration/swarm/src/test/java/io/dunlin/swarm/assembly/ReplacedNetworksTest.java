@@ -1,5 +1,6 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.cluster.rpc.RejectionCode;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -100,7 +101,7 @@ class ReplacedNetworksTest {
 
     @Test
     void onlyAnAnswerThatANetworkIsUnknownMeansThatItDoesNotExist() {
-        assertThat(mayExist(new RejectedException("network shop not found: create it on a manager")))
+        assertThat(mayExist(new RejectedException(RejectionCode.UNKNOWN_NETWORK, "network shop not found: create it on a manager")))
                 .isFalse();
         assertThat(mayExist(new RejectedException("the certificate has expired")))
                 .isTrue();
