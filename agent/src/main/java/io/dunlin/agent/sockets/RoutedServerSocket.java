@@ -1,5 +1,8 @@
 package io.dunlin.agent.sockets;
 
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
+import java.util.Objects;
 import io.dunlin.nio.routing.Routing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * leaves the socket unbound on both sides. Thread-safe.
  */
 class RoutedServerSocket extends ForwardingSocket {
-    /** How many ephemeral ports of the host are tried in the search for one that is also free on the overlay. */
-    private static final int MAX_PORT_ATTEMPTS = 64;
-
     private volatile int timeoutMillis;
 
     // Guarded by the lock.
@@ -54,93 +54,53 @@ class RoutedServerSocket extends ForwardingSocket {
 
     @Override
     protected final void bind(InetAddress local, int localPort) throws IOException {
-        Routing.Side side = router.routing().listenerSide(new InetSocketAddress(local, localPort));
         synchronized (lock) {
             requireOpen();
             if (localport != 0) {
                 throw new SocketException("Already bound");
             }
-            if (side == Routing.Side.OVERLAY) {
-                SocketDelegate host = current();
-                use(bindOverlay(local, localPort));
+            var ports = new Ports();
+            SocketDelegate host = current();
+            ListenerBinder.Bound bound = ListenerBinder.bindTcp(router.routing(), new InetSocketAddress(local, localPort), ports);
+            if (bound.side() == Routing.Side.OVERLAY) {
+                use(Objects.requireNonNull(ports.overlay));
                 host.close();
-                return;
-            }
-            if (side == Routing.Side.HOST) {
-                current().bind(local, localPort);
-            } else if (localPort == 0) {
-                bindBothToAnyPort(local);
             } else {
-                bindBoth(local, localPort);
-            }
-            use(current());
-            if (side == Routing.Side.BOTH) {
+                alsoOnOverlay = ports.overlay;
+                use(host);
                 address = local; // The host's socket may be bound to loopback.
             }
         }
     }
 
-    private void bindHost(InetAddress wildcard, int localPort) throws IOException {
-        InetSocketAddress onHost = router.routing().hostAddress(new InetSocketAddress(wildcard, localPort));
-        current().bind(onHost.getAddress(), localPort);
-    }
+    private final class Ports implements ListenerPorts {
+        private @Nullable SocketDelegate overlay;
 
-    private SocketDelegate bindOverlay(InetAddress local, int localPort) throws IOException {
-        SocketDelegate overlay = router.newOverlaySocket(true, options);
-        router.beforeListening(localPort);
-        overlay.bind(local, localPort);
-        return overlay;
-    }
-
-    private void bindBoth(InetAddress wildcard, int localPort) throws IOException {
-        SocketDelegate overlay;
-        try {
-            overlay = bindOverlay(wildcard, localPort);
-        } catch (BindException e) {
-            if (!options.get(StandardSocketOptions.SO_REUSEPORT)) {
-                throw e;
-            }
-            // The overlay has no SO_REUSEPORT, so the first of the listeners on a port gets all of its connections.
-            bindHost(wildcard, localPort);
-            return;
+        @Override
+        public int bindOverlay(InetSocketAddress wanted) throws IOException {
+            SocketDelegate opened = router.newOverlaySocket(true, options);
+            opened.bind(wanted.getAddress(), wanted.getPort());
+            overlay = opened;
+            router.beforeListening(opened.localPort());
+            return opened.localPort();
         }
-        try {
-            try {
-                bindHost(wildcard, localPort);
-                alsoOnOverlay = overlay;
-            } catch (BindException refusal) {
-                router.routing().onHostRefused(new InetSocketAddress(wildcard, localPort), refusal);
-                current().close();
-                use(overlay);
-            }
-        } catch (IOException e) {
-            overlay.closeAfter(e);
-            throw e;
-        }
-    }
 
-    /** Lets the host choose the port, so that its range of ephemeral ports applies. */
-    private void bindBothToAnyPort(InetAddress wildcard) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            bindHost(wildcard, 0);
-            try {
-                alsoOnOverlay = bindOverlay(wildcard, current().localPort());
-                return;
-            } catch (IOException e) {
-                replaceHostSocket();
-                if (!(e instanceof BindException) || attempt == MAX_PORT_ATTEMPTS) {
-                    throw e;
-                }
-            }
+        @Override
+        public void unbindOverlay() throws IOException {
+            Objects.requireNonNull(overlay).close();
+            overlay = null;
         }
-    }
 
-    /** Starts over with an unbound socket, because a socket of the host cannot be bound twice. */
-    private void replaceHostSocket() throws IOException {
-        current().close();
-        use(router.newHostSocket(true));
-        create(true);
-        options.applyTo(current());
+        @Override
+        public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
+            current().bind(wanted.getAddress(), wanted.getPort());
+            return new InetSocketAddress(wanted.getAddress(), current().localPort());
+        }
+
+        @Override
+        public boolean reusesPort() throws IOException {
+            return options.get(StandardSocketOptions.SO_REUSEPORT);
+        }
     }
 
     @Override

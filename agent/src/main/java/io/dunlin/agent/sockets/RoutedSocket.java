@@ -1,5 +1,6 @@
 package io.dunlin.agent.sockets;
 
+import io.dunlin.nio.routing.ConnectRoute;
 import io.dunlin.agent.patch.Caller;
 import io.dunlin.nio.routing.HostFirewall;
 import java.io.IOException;
@@ -28,7 +29,7 @@ class RoutedSocket extends ForwardingSocket {
     private final SocketDelegate host;
 
     // Guarded by the lock.
-    private @Nullable InetSocketAddress requestedLocal;
+    private ConnectRoute.@Nullable Binding bound;
     private boolean hasChosen;
     private boolean isClosed;
 
@@ -59,7 +60,7 @@ class RoutedSocket extends ForwardingSocket {
 
     @Override
     protected final void bind(InetAddress local, int localPort) throws IOException {
-        boolean isOverlay = router.isOverlay(local) && !Caller.isAgentBehindJdk();
+        boolean isOverlay = router.routing().bindsClientOnOverlay(local) && !Caller.isAgentBehindJdk();
         synchronized (lock) {
             requireOpen();
             if (isOverlay && localport == 0 && !hasChosen) {
@@ -70,7 +71,7 @@ class RoutedSocket extends ForwardingSocket {
                 current().bind(local, localPort);
                 use(current());
             }
-            requestedLocal = new InetSocketAddress(local, localPort);
+            bound = new ConnectRoute.Binding(new InetSocketAddress(local, localPort), localport);
         }
     }
 
@@ -80,73 +81,43 @@ class RoutedSocket extends ForwardingSocket {
             host.connect(endpoint, timeoutMillis); // The JDK rejects the address.
             return;
         }
-        InetSocketAddress remote = router.destination(requested);
-        boolean isOverlay = router.leadsToOverlay(remote);
-        if (isOverlay && Caller.isAgentBehindJdk()) {
-            remote = requested;
-            isOverlay = false;
+        ConnectRoute route;
+        SocketDelegate chosen;
+        synchronized (lock) {
+            requireOpen();
+            route = route(requested);
+            chosen = follow(route);
         }
-        HostFirewall firewall = router.routing().firewall();
-        if (!isOverlay
-                && !remote.isUnresolved()
-                && firewall.isWatched(remote.getAddress())
-                && !Caller.isAgentBehindJdk()) {
-            firewall.checkDestination(0, remote);
-        }
-        SocketDelegate chosen = choose(remote, isOverlay);
-        chosen.connect(remote, timeoutMillis);
+        chosen.connect(route.destination(), timeoutMillis);
         use(chosen);
     }
 
-    private SocketDelegate choose(InetSocketAddress remote, boolean isOverlay) throws IOException {
-        synchronized (lock) {
-            requireOpen();
-            if (hasChosen && isOverlay != current().isOverlay()) {
+    private ConnectRoute route(InetSocketAddress requested) throws IOException {
+        InetSocketAddress remote = router.resolve(requested);
+        // The JDK rejects an unresolved address. Finding the caller is slow, so it is done only if it matters.
+        if (remote.isUnresolved() || (router.routing().intercepts(remote) && Caller.isAgentBehindJdk())) {
+            return new ConnectRoute(false, requested, current().isOverlay() ? bound : null);
+        }
+        return router.routing().connect(remote, bound);
+    }
+
+    private SocketDelegate follow(ConnectRoute route) throws IOException {
+        boolean changesSide = route.isOverlay() != current().isOverlay();
+        if (hasChosen) {
+            if (changesSide) {
                 throw new SocketException("Connection in progress");
-            }
-            if (!hasChosen) {
-                if (isOverlay) {
-                    moveToOverlay(remote);
-                } else if (current().isOverlay()) {
-                    moveTo(host);
-                }
-                hasChosen = true;
             }
             return current();
         }
-    }
-
-    private void moveToOverlay(InetSocketAddress remote) throws IOException {
-        boolean isToLoopback = remote.getAddress().isLoopbackAddress();
-        if (!current().isOverlay() && requestedLocal != null) {
-            InetAddress local = requestedLocal.getAddress();
-            if (!local.isAnyLocalAddress() && !isToLoopback) {
-                throw new SocketException("Cannot connect to the overlay address " + remote + " from the host address "
-                        + local.getHostAddress()
-                        + ": bind to the wildcard address or the overlay address, or not at all");
-            }
+        if (changesSide || route.moved() != null) {
+            switchTo(route.isOverlay() ? router.newOverlaySocket(false, options) : host);
+            route.carryPortOver(reserved -> current().bind(SocketRouter.WILDCARD, reserved));
         }
-        if (!current().isOverlay() || isToLoopback) {
-            moveTo(router.newOverlaySocket(false, options));
+        if (route.isOverlay()) {
+            host.close();
         }
-        host.close();
-    }
-
-    /** Switches to an unbound delegate, which takes over the local port if the socket has one. */
-    private void moveTo(SocketDelegate delegate) throws IOException {
-        int reservedPort = localport;
-        switchTo(delegate);
-        if (requestedLocal == null) {
-            return;
-        }
-        try {
-            delegate.bind(SocketRouter.WILDCARD, reservedPort);
-        } catch (BindException e) {
-            // A program that asked for any port gets another one when the socket connects.
-            if (requestedLocal.getPort() != 0) {
-                throw e;
-            }
-        }
+        hasChosen = true;
+        return current();
     }
 
     /** Returns the JDK's implementation that this socket was created with. */

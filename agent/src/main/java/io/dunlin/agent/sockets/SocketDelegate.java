@@ -227,13 +227,4 @@ record SocketDelegate(SocketImpl impl, boolean isOverlay) implements Closeable {
             throw checked(e);
         }
     }
-
-    /** Closes a socket that a failure has made useless, and adds a failure to close it to the first one. */
-    void closeAfter(Exception failure) {
-        try {
-            close();
-        } catch (IOException e) {
-            failure.addSuppressed(e);
-        }
-    }
 }

@@ -23,8 +23,6 @@ import java.util.Optional;
 final class SocketRouter {
     static final InetAddress WILDCARD = new InetSocketAddress(0).getAddress();
 
-    private static final InetAddress IPV4_LOOPBACK =
-            IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final Overlay overlay;
     private final Routing routing;
@@ -57,10 +55,6 @@ final class SocketRouter {
         return overlay.sockets().isClosed();
     }
 
-    boolean isOverlay(InetAddress address) {
-        return overlay.contains(address);
-    }
-
     /** Returns whether a name or an address literal belongs to the overlay. The host's resolver is not asked. */
     boolean isOverlay(String host) {
         return lookup(host).isPresent();
@@ -72,24 +66,12 @@ final class SocketRouter {
     }
 
     /**
-     * Returns the address to connect to.
-     *
-     * <p>The JDK replaces the wildcard address with {@code getLocalHost()}, which under the agent is on the overlay and
-     * does not reach the host's other processes, so loopback is used instead. An overlay name is resolved here because
-     * drivers leave the lookup to the proxy if {@code socksProxyHost} is set, and the overlay bypasses that proxy.
+     * Resolves an overlay name, and returns any other address unchanged. Drivers leave the lookup to the proxy if
+     * {@code socksProxyHost} is set, and the overlay bypasses that proxy.
      */
-    InetSocketAddress destination(InetSocketAddress requested) throws UnknownHostException {
+    InetSocketAddress resolve(InetSocketAddress requested) throws UnknownHostException {
         if (!requested.isUnresolved()) {
-            InetAddress address = requested.getAddress();
-            // The overlay's stack has only one address of 127.0.0.0/8.
-            boolean isLoopbackAlias =
-                    address instanceof Inet4Address && address.isLoopbackAddress() && !address.equals(IPV4_LOOPBACK);
-            if (isLoopbackAlias && routing.connectsOnOverlay(requested)) {
-                return new InetSocketAddress(IPV4_LOOPBACK, requested.getPort());
-            }
-            return address.isAnyLocalAddress()
-                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), requested.getPort())
-                    : requested;
+            return requested;
         }
         String name = requested.getHostString();
         Optional<List<InetAddress>> found = lookup(name);

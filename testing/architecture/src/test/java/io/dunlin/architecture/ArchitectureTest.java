@@ -131,6 +131,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheRoutingPackageAsksTheFirewallAboutDestinationsAndExposure() {
+        noClasses()
+                .that(not(resideInAPackage("io.dunlin.nio.routing")))
+                .should()
+                .callCodeUnitWhere(target(owner(nameMatching(".*\\.HostFirewall"))).and(target(nameMatching("checkDestination|exposure"))))
+                .because("the option private must not depend on each socket API")
+                .check(CLASSES);
+    }
+
+    @Test
     void poolsUseTheJdkOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.ipam.."))

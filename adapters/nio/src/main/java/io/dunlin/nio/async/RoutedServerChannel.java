@@ -1,5 +1,9 @@
 package io.dunlin.nio.async;
 
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
+import io.dunlin.nio.routing.RecordedOptions;
+import java.net.StandardSocketOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
@@ -28,15 +32,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
-    private static final int MAX_BIND_ATTEMPTS = 16;
-
     private final ChannelGroup group;
+    private final AsynchronousServerSocketChannel host;
     private final OperationSlot accepts;
 
     // Written while holding the lock.
     private final Object lock = new Object();
     private final RecordedOptions options = new RecordedOptions();
-    private volatile AsynchronousServerSocketChannel host;
     private volatile @Nullable Listener listener;
 
     /**
@@ -54,7 +56,7 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
     private RoutedServerChannel(ChannelGroup group) throws IOException {
         super(group.provider());
         this.group = group;
-        this.host = openHost();
+        this.host = group.networks().host().openAsynchronousServerSocketChannel(group.host());
         this.accepts = new OperationSlot(this, group.poller(), "Accepting", AcceptPendingException::new);
     }
 
@@ -65,30 +67,23 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         return channel;
     }
 
-    private AsynchronousServerSocketChannel openHost() throws IOException {
-        return group.networks().host().openAsynchronousServerSocketChannel(group.host());
-    }
-
     // ------------------------------------------------------------------ binding
 
     @Override
     public AsynchronousServerSocketChannel bind(@Nullable SocketAddress local, int backlog) throws IOException {
         InetSocketAddress address = local == null ? new InetSocketAddress(0) : Addresses.checked(local, null);
-        Routing routing = group.networks().routing();
-        Routing.Side side = routing.listenerSide(address);
         synchronized (lock) {
             if (getLocalAddress() != null) {
                 throw new AlreadyBoundException();
             }
-            if (side == Routing.Side.OVERLAY) {
-                listen(bindOverlay(address, backlog));
-            } else if (side == Routing.Side.HOST || routing.sockets().isClosed()) {
-                host.bind(routing.hostAddress(address), backlog);
-                if (!hostAddress().getAddress().isLoopbackAddress()) {
-                    listener = new Listener(hostAddress(), null, new HostAcceptor(host, accepts::retry));
-                }
-            } else {
-                listen(address.getPort() == 0 ? bindBothToFreePort(address, backlog) : bindBoth(address, backlog));
+            var ports = new Ports(backlog);
+            ListenerBinder.Bound bound = ListenerBinder.bindTcp(group.networks().routing(), address, ports);
+            ServerSocketChannel overlay = ports.overlay;
+            if (overlay != null || !bound.local().getAddress().isLoopbackAddress()) {
+                listener = new Listener(
+                        bound.local(),
+                        overlay == null ? null : new OverlayPort(overlay, group.poller().watch(overlay, _ -> accepts.retry())),
+                        bound.side() == Routing.Side.OVERLAY ? null : new HostAcceptor(host, accepts::retry));
             }
         }
         if (listener == null) {
@@ -97,50 +92,38 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         return this;
     }
 
-    private ServerSocketChannel bindBoth(InetSocketAddress address, int backlog) throws IOException {
-        ServerSocketChannel overlay = bindOverlay(address, backlog);
-        Routing routing = group.networks().routing();
-        try {
-            try {
-                host.bind(routing.hostAddress(address), backlog);
-            } catch (BindException refused) {
-                routing.onHostRefused(address, refused);
-            }
-            return overlay;
-        } catch (IOException e) {
-            overlay.close();
-            throw e;
+    private final class Ports implements ListenerPorts {
+        private final int backlog;
+        private @Nullable ServerSocketChannel overlay;
+
+        Ports(int backlog) {
+            this.backlog = backlog;
+        }
+
+        @Override
+        public int bindOverlay(InetSocketAddress wanted) throws IOException {
+            overlay = openOverlay(wanted, backlog);
+            return overlay.socket().getLocalPort();
+        }
+
+        @Override
+        public void unbindOverlay() throws IOException {
+            Objects.requireNonNull(overlay).close();
+            overlay = null;
+        }
+
+        @Override
+        public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
+            return (InetSocketAddress) Objects.requireNonNull(host.bind(wanted, backlog).getLocalAddress());
+        }
+
+        @Override
+        public boolean reusesPort() throws IOException {
+            return host.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT) && host.getOption(StandardSocketOptions.SO_REUSEPORT);
         }
     }
 
-    /** Returns the address of the JDK's channel, which must be bound. */
-    private InetSocketAddress hostAddress() throws IOException {
-        return (InetSocketAddress) Objects.requireNonNull(host.getLocalAddress());
-    }
-
-    /** Lets the kernel choose ports until one is also free on the overlay. */
-    private ServerSocketChannel bindBothToFreePort(InetSocketAddress address, int backlog) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            host.bind(group.networks().routing().hostAddress(address), backlog);
-            try {
-                return bindOverlay(
-                        new InetSocketAddress(
-                                address.getAddress(), hostAddress().getPort()),
-                        backlog);
-            } catch (IOException e) {
-                AsynchronousServerSocketChannel bound = host;
-                try (bound) {
-                    host = openHost();
-                    options.applyTo(host);
-                }
-                if (!(e instanceof BindException) || attempt == MAX_BIND_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private ServerSocketChannel bindOverlay(InetSocketAddress address, int backlog) throws IOException {
+    private ServerSocketChannel openOverlay(InetSocketAddress address, int backlog) throws IOException {
         ServerSocketChannel overlay = group.networks().overlay().openServerSocketChannel();
         try {
             options.applyTo(overlay);
@@ -150,17 +133,6 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             overlay.close();
             throw e;
         }
-    }
-
-    /** Starts to accept on the overlay, and also on the host if the JDK's channel is bound. */
-    private void listen(ServerSocketChannel overlay) throws IOException {
-        boolean isOnHost = host.getLocalAddress() != null;
-        listener = new Listener(
-                isOnHost && hostAddress().getAddress().isAnyLocalAddress()
-                        ? hostAddress()
-                        : Objects.requireNonNull(overlay.getLocalAddress()),
-                new OverlayPort(overlay, group.poller().watch(overlay, _ -> accepts.retry())),
-                isOnHost ? new HostAcceptor(host, accepts::retry) : null);
     }
 
     // ------------------------------------------------------------------ accepting
@@ -283,9 +255,7 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
 
     @Override
     public boolean isOpen() {
-        AsynchronousServerSocketChannel seen = host;
-        // If the JDK's channel has just been replaced, the old one is closed but this channel is not.
-        return seen.isOpen() || host.isOpen();
+        return host.isOpen();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.dunlin.nio.async;
 
+import io.dunlin.nio.routing.ConnectRoute;
+import io.dunlin.nio.routing.RecordedOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
@@ -34,8 +36,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     private final RecordedOptions options = new RecordedOptions();
     private boolean hasChosen;
 
-    /** The address that the program asked to bind. */
-    private @Nullable InetSocketAddress requested;
+    private ConnectRoute.@Nullable Binding bound;
 
     /** The channel that holds the bound port, if that port is on the overlay. */
     private @Nullable SocketChannel boundOverlay;
@@ -62,18 +63,16 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
                 delegate.bind(local);
                 return this;
             }
-            if (requested != null) {
+            if (bound != null) {
                 throw new AlreadyBoundException();
             }
             InetSocketAddress address = local == null ? new InetSocketAddress(0) : Addresses.checked(local, null);
-            // A client that lets the system choose its port must not fail because of the overlay.
-            boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
-            if ((isAnyLocal && routing.hasHost()) || routing.listenerSide(address) != Routing.Side.OVERLAY) {
-                delegate.bind(address);
-            } else {
+            if (routing.bindsClientOnOverlay(address.getAddress())) {
                 boundOverlay = openOverlay(address);
+            } else {
+                delegate.bind(address);
             }
-            requested = address;
+            bound = new ConnectRoute.Binding(address, ((InetSocketAddress) Objects.requireNonNull(getLocalAddress())).getPort());
             return this;
         }
     }
@@ -94,8 +93,8 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             SocketAddress remote, A attachment, CompletionHandler<Void, ? super A> handler) {
         Completion<Void> early = Completion.<Void, A>of(group, attachment, handler);
         try {
-            choose(remote);
-            delegate.connect(remote, attachment, handler);
+            SocketAddress destination = choose(remote);
+            delegate.connect(destination, attachment, handler);
         } catch (IOException e) {
             early.finish(null, e);
         } finally {
@@ -106,8 +105,8 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     @Override
     public Future<Void> connect(SocketAddress remote) {
         try {
-            choose(remote);
-            return delegate.connect(remote);
+            SocketAddress destination = choose(remote);
+            return delegate.connect(destination);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         } finally {
@@ -125,22 +124,18 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
         group.remove(this);
     }
 
-    /** Chooses the network for a destination, unless it is chosen already. A failure closes the channel. */
-    private void choose(SocketAddress remote) throws IOException {
+    /** Chooses the network, unless it is chosen already, and returns the address to connect to. A failure closes the channel. */
+    private SocketAddress choose(SocketAddress remote) throws IOException {
         synchronized (lock) {
             if (hasChosen || !isOpen()) {
-                return;
+                return remote;
             }
-            InetSocketAddress destination = Addresses.checked(remote, null);
-            boolean isOnOverlay = routing.connectsOnOverlay(destination);
+            InetSocketAddress requested = Addresses.checked(remote, null);
             hasChosen = true;
             try {
-                if (isOnOverlay) {
-                    chooseOverlay();
-                } else {
-                    routing.firewall().checkDestination(0, destination);
-                    chooseHost();
-                }
+                ConnectRoute route = routing.connect(requested, bound);
+                follow(route);
+                return route.destination();
             } catch (IOException e) {
                 closeBoth();
                 throw e;
@@ -148,46 +143,25 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
         }
     }
 
-    private void chooseOverlay() throws IOException {
+    private void follow(ConnectRoute route) throws IOException {
         AsynchronousSocketChannel host = delegate;
-        if (boundOverlay == null) {
-            if (requested != null && !requested.getAddress().isAnyLocalAddress()) {
-                throw new BindException("Cannot assign requested address: the channel is bound to " + requested
-                        + " on the host, but an overlay destination needs the wildcard or the overlay address");
-            }
-            boundOverlay = openOverlay(null);
-            if (requested != null) {
-                carryPortOver(host, boundOverlay);
-            }
+        if (route.moved() != null && boundOverlay != null) {
+            boundOverlay.close();
+            boundOverlay = null;
         }
-        options.applyTo(boundOverlay);
-        var connection = new OverlayConnection(group, boundOverlay);
+        if (!route.isOverlay()) {
+            route.carryPortOver(port -> host.bind(new InetSocketAddress(port)));
+            return;
+        }
+        SocketChannel overlay = boundOverlay == null ? openOverlay(null) : boundOverlay;
+        boundOverlay = overlay;
+        options.applyTo(overlay);
+        route.carryPortOver(port -> overlay.bind(new InetSocketAddress(port)));
+        var connection = new OverlayConnection(group, overlay);
         group.addSuccessor(connection);
         delegate = connection;
         boundOverlay = null;
         host.close();
-    }
-
-    private void chooseHost() throws IOException {
-        if (boundOverlay != null) {
-            if (Objects.requireNonNull(requested).getPort() != 0) {
-                carryPortOver(boundOverlay, delegate);
-            }
-            boundOverlay.close();
-            boundOverlay = null;
-        }
-    }
-
-    /** Binds the same port on the other network. It must be free there only if the program has specified it. */
-    private void carryPortOver(NetworkChannel from, NetworkChannel to) throws IOException {
-        try {
-            to.bind(new InetSocketAddress(
-                    ((InetSocketAddress) Objects.requireNonNull(from.getLocalAddress())).getPort()));
-        } catch (BindException e) {
-            if (Objects.requireNonNull(requested).getPort() != 0) {
-                throw e;
-            }
-        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.dunlin.nio.datagram;
 
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_REUSEADDR;
 import static java.net.StandardSocketOptions.SO_REUSEPORT;
@@ -32,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatagramBinding {
     private static final InetAddress ANY_IPV4 = IpAddress.parse("0.0.0.0").toInetAddress();
-    private static final int MAX_BIND_ATTEMPTS = 16;
 
     private final Routing routing;
     private final DatagramChannel host;
@@ -138,14 +139,14 @@ final class DatagramBinding {
         isClient = isWildcard && wanted.getPort() == 0;
         Routing.Side side = listenerSide(wanted);
         boolean isOverlayDown = routing.hasHost() && routing.sockets().isClosed();
-        if (side == Routing.Side.HOST || (isOverlayDown && (side == Routing.Side.BOTH || isClient))) {
-            local = bindHost(wanted, side == Routing.Side.OVERLAY);
-        } else if (side == Routing.Side.OVERLAY) {
-            UdpSocket opened = openOverlay(wanted);
-            local = new InetSocketAddress(wanted.getAddress(), opened.localPort());
-            use(opened);
-        } else {
-            local = isClient ? bindBothToFreePort() : bindBoth(wanted);
+        if (isOverlayDown && isClient && side == Routing.Side.OVERLAY) {
+            local = bindHost(wanted, true);
+            return;
+        }
+        var ports = new Ports();
+        local = ListenerBinder.bindUdp(routing, side, wanted, ports).local();
+        if (ports.opened != null) {
+            use(ports.opened);
         }
     }
 
@@ -162,41 +163,29 @@ final class DatagramBinding {
         return needsHost ? Routing.Side.BOTH : Routing.Side.OVERLAY;
     }
 
-    private InetSocketAddress bindBoth(InetSocketAddress wanted) throws IOException {
-        UdpSocket opened = openOverlay(wanted);
-        try {
-            InetSocketAddress bound = wanted;
-            try {
-                // Even a port for loopback has the wildcard address, because it must also send to other hosts.
-                bound = bindHost(wanted, false);
-            } catch (BindException refused) {
-                routing.onHostRefused(wanted, refused);
-            }
-            use(opened);
-            return bound;
-        } catch (IOException | RuntimeException e) {
-            opened.close();
-            throw e;
-        }
-    }
+    private final class Ports implements ListenerPorts {
+        private @Nullable UdpSocket opened;
 
-    /**
-     * Binds a port that the kernel chooses. A JDK channel cannot be bound twice, so a temporary channel asks the kernel
-     * until it offers a port that is also free on the overlay.
-     */
-    private InetSocketAddress bindBothToFreePort() throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            int port;
-            try (DatagramChannel probe = routing.host().openDatagramChannel()) {
-                port = probe.bind(null).socket().getLocalPort();
-            }
-            try {
-                return bindBoth(wildcard(port));
-            } catch (SocketException e) {
-                if (attempt == MAX_BIND_ATTEMPTS) {
-                    return bindHost(wildcard(0), false); // A client of the host must not fail because of the overlay.
-                }
-            }
+        @Override
+        public int bindOverlay(InetSocketAddress wanted) throws IOException {
+            opened = openOverlay(wanted);
+            return opened.localPort();
+        }
+
+        @Override
+        public void unbindOverlay() throws IOException {
+            Objects.requireNonNull(opened).close();
+            opened = null;
+        }
+
+        @Override
+        public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
+            return DatagramBinding.this.bindHost(wanted, false);
+        }
+
+        @Override
+        public boolean reusesPort() throws IOException {
+            return false; // The overlay shares UDP ports itself.
         }
     }
 
@@ -305,9 +294,8 @@ final class DatagramBinding {
             addHostPort();
         }
         InetAddress destination = remote.getAddress();
-        HostFirewall firewall = routing.firewall();
-        firewall.checkDestination(hostPort, remote);
-        if (!destination.isLoopbackAddress() && !firewall.wouldAdmitDatagram(hostPort, destination)) {
+        routing.checkDatagram(hostPort, remote);
+        if (!destination.isLoopbackAddress() && !routing.firewall().wouldAdmitDatagram(hostPort, destination)) {
             contacted.remember(destination);
         }
         KnownPeers peers = hostPeers;

@@ -1,5 +1,7 @@
 package io.dunlin.nio.routing;
 
+import java.net.Inet4Address;
+import java.net.SocketException;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
@@ -10,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a channel uses the overlay network, the host's network or both. Immutable. */
+/** Decides whether a socket of any API uses the overlay network, the host's network or both. Immutable. */
 public final class Routing {
     /** The networks on which a local address is bound. */
     public enum Side {
@@ -19,7 +21,7 @@ public final class Routing {
         BOTH
     }
 
-    private static final InetAddress IPV4_LOOPBACK =
+    static final InetAddress IPV4_LOOPBACK =
             IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final SocketHost sockets;
@@ -106,6 +108,60 @@ public final class Routing {
                 && sockets.tcpSockets().isListeningOnWildcard(remote.getPort());
     }
 
+    /** Returns whether a TCP client holds a local address on the overlay until it connects. */
+    public boolean bindsClientOnOverlay(InetAddress local) {
+        return local.isAnyLocalAddress() ? !hasHost() : isOverlay(local);
+    }
+
+    /**
+     * Decides how a TCP client of any API connects.
+     *
+     * <ol>
+     *   <li>The wildcard address stands for loopback. The JDK would use {@code getLocalHost()}, which under the agent is
+     *       on the overlay, and does not reach the host's other processes.
+     *   <li>The destination {@linkplain #connectsOnOverlay chooses the network}. One on the host must pass the firewall.
+     *   <li>A client that is bound elsewhere keeps its port, but not its address. Only a connection from an address of
+     *       the host to one of the overlay is refused.
+     * </ol>
+     *
+     * @param remote a resolved address
+     * @param bound the client's binding, or null if it is unbound
+     * @throws SocketException if the firewall or the binding rules out the destination
+     */
+    public ConnectRoute connect(InetSocketAddress remote, ConnectRoute.@Nullable Binding bound) throws SocketException {
+        InetAddress address = remote.getAddress();
+        boolean isIpv4 = address instanceof Inet4Address;
+        InetSocketAddress destination = address.isAnyLocalAddress()
+                ? new InetSocketAddress(isIpv4 ? IPV4_LOOPBACK : InetAddress.getLoopbackAddress(), remote.getPort())
+                : remote;
+        boolean isBoundOnOverlay = bound != null && bindsClientOnOverlay(bound.requested().getAddress());
+        if (!connectsOnOverlay(destination)) {
+            firewall.checkDestination(0, destination);
+            return new ConnectRoute(false, destination, isBoundOnOverlay ? bound : null);
+        }
+        if (!isOverlay(destination.getAddress())) {
+            // Of 127.0.0.0/8, the overlay's stack has only one address, which no other address reaches.
+            boolean isAlias = isIpv4 && !destination.getAddress().equals(IPV4_LOOPBACK);
+            return new ConnectRoute(true, isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
+        }
+        if (bound != null && !isBoundOnOverlay && !bound.requested().getAddress().isAnyLocalAddress()) {
+            throw new BindException("Cannot connect to the overlay address " + destination + " from the host address "
+                    + bound.requested().getAddress().getHostAddress()
+                    + ": bind to the wildcard address or the overlay address, or not at all");
+        }
+        return new ConnectRoute(true, destination, isBoundOnOverlay ? null : bound);
+    }
+
+    /** Returns whether {@link #connect} may keep a connection to a resolved address off the host, or report it. */
+    public boolean intercepts(InetSocketAddress remote) {
+        return connectsOnOverlay(remote) || firewall.isWatched(remote.getAddress());
+    }
+
+    /** Throws if the firewall does not let the host carry a datagram from a local port to a destination. */
+    public void checkDatagram(int sourcePort, InetSocketAddress destination) throws SocketException {
+        firewall.checkDestination(sourcePort, destination);
+    }
+
     /** Returns where a listener on the given local address listens. */
     public Side listenerSide(InetSocketAddress local) {
         if (local.getAddress().isAnyLocalAddress()) {
@@ -118,33 +174,8 @@ public final class Routing {
         return listensOnHost ? HostFirewall.Exposure.ALL : firewall.exposure(port);
     }
 
-    /** Returns the address that a TCP listener binds on the host when the program binds the given one. */
-    public InetSocketAddress hostAddress(InetSocketAddress local) {
-        return isForLoopbackOnly(local) ? new InetSocketAddress(IPV4_LOOPBACK, local.getPort()) : local;
-    }
-
-    private boolean isForLoopbackOnly(InetSocketAddress local) {
+    boolean isForLoopbackOnly(InetSocketAddress local) {
         return local.getAddress().isAnyLocalAddress() && exposure(local.getPort()) == HostFirewall.Exposure.LOOPBACK;
-    }
-
-    /**
-     * Handles the host's refusal of a wildcard listener's port. A listener that wanted only loopback then listens only on
-     * the overlay, so that several programs on a host can have the same port.
-     *
-     * @throws BindException if the listener needs the host's port
-     */
-    public void onHostRefused(InetSocketAddress local, BindException cause) throws BindException {
-        if (isForLoopbackOnly(local)) {
-            firewall.onLoopbackUnavailable(local.getPort(), cause);
-            return;
-        }
-        String advice = listensOnHost
-                ? "; to listen on the overlay network only, use listen=overlay or bind the overlay address"
-                : "";
-        var explained =
-                new BindException(cause.getMessage() + " (port " + local.getPort() + " on the host" + advice + ")");
-        explained.initCause(cause);
-        throw explained;
     }
 
     /**

@@ -33,16 +33,6 @@ public final class Addresses {
                 : new InetSocketAddress(0);
     }
 
-    /** Returns the address to connect to, where the wildcard address stands for loopback. */
-    static InetSocketAddress remote(SocketAddress address, @Nullable ProtocolFamily family) {
-        InetSocketAddress remote = checked(address, family);
-        if (!remote.getAddress().isAnyLocalAddress()) {
-            return remote;
-        }
-        String loopback = remote.getAddress() instanceof Inet4Address ? "127.0.0.1" : "::1";
-        return new InetSocketAddress(IpAddress.parse(loopback).toInetAddress(), remote.getPort());
-    }
-
     /** Returns a resolved IP address of the family. For any other address, throws what the JDK's channels do. */
     public static InetSocketAddress checked(SocketAddress address, @Nullable ProtocolFamily family) {
         if (!(Objects.requireNonNull(address) instanceof InetSocketAddress internet)) {

@@ -1,5 +1,8 @@
 package io.dunlin.nio.stream;
 
+import io.dunlin.nio.routing.ConnectRoute;
+import io.dunlin.nio.routing.RecordedOptions;
+import java.util.Objects;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
 import java.io.IOException;
@@ -41,8 +44,8 @@ final class NetworkChoice {
     /** The link on the host, until the choice is final. */
     private @Nullable HostLink host;
 
-    private final Map<SocketOption<?>, Object> options = new LinkedHashMap<>();
-    private boolean isPortEphemeral;
+    private final RecordedOptions options = new RecordedOptions();
+    private ConnectRoute.@Nullable Binding bound;
 
     /** Creates the choice of an unconnected channel. */
     NetworkChoice(OverlaySocketChannel channel, Routing routing, @Nullable ProtocolFamily family) throws IOException {
@@ -89,68 +92,41 @@ final class NetworkChoice {
             throw new AlreadyBoundException();
         }
         InetSocketAddress address = Addresses.local(local, family);
-        boolean isOverlay = !address.getAddress().isAnyLocalAddress() && routing.isOverlay(address.getAddress());
+        boolean isOverlay = routing.bindsClientOnOverlay(address.getAddress());
         Link binding = isOverlay && link instanceof HostLink ? newOverlayLink() : link;
         binding.bind(address);
         link = binding;
-        isPortEphemeral = address.getPort() == 0;
+        bound = new ConnectRoute.Binding(address, Objects.requireNonNull(binding.local()).getPort());
     }
 
-    /** Makes the final choice for a destination, and returns the link that must connect to it. */
-    synchronized Link choose(InetSocketAddress remote) throws IOException {
+    /** Makes the final choice for a destination, and returns the address to which the {@link #link} must connect. */
+    synchronized InetSocketAddress choose(InetSocketAddress remote) throws IOException {
         channel.requireOpen();
         if (isFinal) {
             throw link.isConnected() ? new AlreadyConnectedException() : new ConnectionPendingException();
         }
+        ConnectRoute route = routing.connect(remote, bound);
         HostLink onHost = host;
-        boolean isOnOverlay = routing.connectsOnOverlay(remote);
-        if (!isOnOverlay) {
-            routing.firewall().checkDestination(0, remote);
-        }
-        if (onHost != null && isOnOverlay) {
-            if (link instanceof HostLink) {
-                moveTo(newOverlayLink(), link.local());
+        if (onHost != null) {
+            Link previous = link;
+            if (route.moved() != null || (route.isOverlay() && previous instanceof HostLink)) {
+                link = route.isOverlay() ? newOverlayLink() : onHost;
+                previous.close();
+                route.carryPortOver(port -> link.bind(new InetSocketAddress(Addresses.local(null, family).getAddress(), port)));
             }
-            onHost.close();
-        } else if (onHost != null && link instanceof OverlayLink bound) {
-            InetSocketAddress local = bound.local();
-            InetSocketAddress wildcard = Addresses.local(null, family);
-            moveTo(onHost, local == null ? null : new InetSocketAddress(wildcard.getAddress(), local.getPort()));
-            bound.close();
+            if (route.isOverlay()) {
+                onHost.close();
+            }
         }
         host = null;
-        options.clear();
         isFinal = true;
-        return link;
+        return route.destination();
     }
 
     private OverlayLink newOverlayLink() throws IOException {
         var created = new OverlayLink(channel, new NonBlockingSocket(routing.sockets(), channel.readiness()::publish));
-        for (Map.Entry<SocketOption<?>, Object> option : options.entrySet()) {
-            if (created.supports(option.getKey())) {
-                set(created, option.getKey(), option.getValue());
-            }
-        }
+        options.applyTo(created::setOption, created::supports);
         return created;
-    }
-
-    private static <T> void set(Link target, SocketOption<T> option, Object value) throws IOException {
-        target.setOption(option, option.type().cast(value));
-    }
-
-    /** Switches to the other network, and binds the given address there unless it is null. */
-    private void moveTo(Link target, @Nullable InetSocketAddress local) throws IOException {
-        if (local != null) {
-            try {
-                target.bind(local);
-            } catch (BindException e) {
-                if (!isPortEphemeral) {
-                    throw e;
-                }
-                target.bind(new InetSocketAddress(local.getAddress(), 0));
-            }
-        }
-        link = target;
     }
 
     synchronized <T> void setOption(SocketOption<T> option, T value) throws IOException {

@@ -1,5 +1,7 @@
 package io.dunlin.nio.stream;
 
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
 import static java.nio.channels.SelectionKey.OP_ACCEPT;
 import static java.util.Objects.requireNonNull;
 
@@ -37,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OverlayServerSocketChannel extends ServerSocketChannel implements OverlaySelectable {
     private static final int DEFAULT_BACKLOG = 50;
-
-    /** How many of the host's free ports are tried on the overlay before binding port 0 fails. */
-    private static final int PORT_ATTEMPTS = 64;
 
     private final Routing routing;
     private final @Nullable ProtocolFamily family;
@@ -112,28 +111,13 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             }
             InetSocketAddress wanted = Addresses.local(address, family);
             int capacity = backlog < 1 ? DEFAULT_BACKLOG : backlog;
-            ServerSocketChannel onHost = host;
-            Routing.Side side = routing.listenerSide(wanted);
-            if (onHost == null || side == Routing.Side.OVERLAY) {
-                local = new InetSocketAddress(wanted.getAddress(), overlay.listen(wanted, capacity));
+            ListenerBinder.Bound bound = ListenerBinder.bindTcp(routing, wanted, new Ports(capacity));
+            local = bound.local();
+            if (bound.side() == Routing.Side.OVERLAY) {
                 leaveHost();
-                return this;
-            }
-            onHost.configureBlocking(false);
-            if (side == Routing.Side.BOTH && !routing.sockets().isClosed()) {
-                bindBoth(onHost, wanted, capacity);
             } else {
-                onHost.bind(routing.hostAddress(wanted), capacity);
+                readiness.attachHost(requireNonNull(host));
             }
-            var bound = (InetSocketAddress) onHost.getLocalAddress();
-            if (bound == null) {
-                leaveHost();
-                return this;
-            }
-            boolean isNarrowed =
-                    side == Routing.Side.BOTH && !bound.getAddress().isAnyLocalAddress();
-            local = isNarrowed ? new InetSocketAddress(wanted.getAddress(), bound.getPort()) : bound;
-            readiness.attachHost(onHost);
         }
         return this;
     }
@@ -146,56 +130,33 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         }
     }
 
-    /** Binds one port on both networks, or only on the overlay if the host refuses a port that is optional there. */
-    private void bindBoth(ServerSocketChannel onHost, InetSocketAddress wanted, int backlog) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                boolean mayShare = wanted.getPort() != 0 && extras.get(StandardSocketOptions.SO_REUSEPORT);
-                bindPort(onHost, wanted.getPort() == 0 ? freeOnHost(wanted) : wanted, backlog, mayShare);
-                return;
-            } catch (BindException e) {
-                if (wanted.getPort() != 0 || attempt == PORT_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
+    private final class Ports implements ListenerPorts {
+        private final int backlog;
 
-    /** Lets the kernel choose a port, so that its port range and its reserved ports are respected. */
-    private InetSocketAddress freeOnHost(InetSocketAddress wildcard) throws IOException {
-        try (SocketChannel probe = routing.host().openSocketChannel()) {
-            return new InetSocketAddress(
-                    wildcard.getAddress(), probe.bind(wildcard).socket().getLocalPort());
+        Ports(int backlog) {
+            this.backlog = backlog;
         }
-    }
 
-    /** Binds the overlay first, because only that binding can be undone. */
-    private void bindPort(ServerSocketChannel onHost, InetSocketAddress address, int backlog, boolean mayShare)
-            throws IOException {
-        boolean isOnOverlay = false;
-        try {
-            overlay.listen(address, backlog);
-            isOnOverlay = true;
-        } catch (BindException e) {
-            // The overlay cannot share a port, so its first listener keeps it. Programs with one listener per thread
-            // must still start.
-            if (!mayShare) {
-                throw e;
-            }
+        @Override
+        public int bindOverlay(InetSocketAddress wanted) throws IOException {
+            return overlay.listen(wanted, backlog);
         }
-        try {
-            try {
-                onHost.bind(routing.hostAddress(address), backlog);
-            } catch (BindException refused) {
-                if (!isOnOverlay) {
-                    throw refused;
-                }
-                routing.onHostRefused(address, refused);
-                local = address;
-            }
-        } catch (IOException | RuntimeException e) {
+
+        @Override
+        public void unbindOverlay() throws IOException {
             overlay.stop();
-            throw e;
+        }
+
+        @Override
+        public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
+            ServerSocketChannel onHost = requireNonNull(host);
+            onHost.configureBlocking(false);
+            return (InetSocketAddress) requireNonNull(onHost.bind(wanted, backlog).getLocalAddress());
+        }
+
+        @Override
+        public boolean reusesPort() throws IOException {
+            return extras.get(StandardSocketOptions.SO_REUSEPORT);
         }
     }
 

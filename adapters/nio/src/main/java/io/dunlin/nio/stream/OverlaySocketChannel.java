@@ -90,12 +90,12 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
 
     @Override
     public boolean connect(SocketAddress remote) throws IOException {
-        return connect(Addresses.remote(remote, choice.family()), 0);
+        return connect(Addresses.checked(remote, choice.family()), 0);
     }
 
     /** Connects on behalf of the channel's socket. */
     void connectBlocking(SocketAddress remote, int timeoutMillis) throws IOException {
-        InetSocketAddress address = Addresses.remote(remote, choice.family());
+        InetSocketAddress address = Addresses.checked(remote, choice.family());
         if (!isBlocking()) {
             throw new IllegalBlockingModeException();
         }
@@ -107,8 +107,9 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
 
     private boolean connect(InetSocketAddress address, int timeoutMillis) throws IOException {
         try {
-            Link chosen = choice.choose(address);
-            boolean isConnected = chosen.connect(address, timeoutMillis);
+            InetSocketAddress destination = choice.choose(address);
+            Link chosen = link();
+            boolean isConnected = chosen.connect(destination, timeoutMillis);
             // An unconnected JDK channel is always selected, so it is attached only after the attempt has started.
             if (chosen instanceof HostLink onHost) {
                 readiness.attachHost(onHost.channel());

@@ -114,7 +114,7 @@ class OverlaySocketsNamespaceTest {
             0.0.0.0 to 127.0.0.1: host, same port true
             CLIENT to SERVER: overlay sees CLIENT, same port true
             CLIENT to 127.0.0.1: host, same port true
-            127.0.0.1 to SERVER: SocketException: Cannot connect to the overlay address server/SERVER:7000 from the host \
+            127.0.0.1 to SERVER: BindException: Cannot connect to the overlay address server/SERVER:7000 from the host \
             address 127.0.0.1: bind to the wildcard address or the overlay address, or not at all
             127.0.0.1 to 127.0.0.1: host, same port true
             wildcard destination: host
