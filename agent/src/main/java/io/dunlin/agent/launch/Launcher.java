@@ -44,6 +44,9 @@ import java.util.function.BiFunction;
 public final class Launcher {
     private static final long POLL_MILLIS = 100;
 
+    /** The start loads classes in deep recursions, so it does not depend on the application's {@code -Xss}. */
+    private static final long STACK_BYTES = 1 << 20;
+
     /** Bounds the exit if the node hangs. The node's own limits, for draining and for leaving, add up to less. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
@@ -198,7 +201,7 @@ public final class Launcher {
     }
 
     private Thread newThread(String name, Runnable task) {
-        var thread = new Thread(threads, task, name, 0, false);
+        var thread = new Thread(threads, task, name, STACK_BYTES, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(Launcher.class.getClassLoader());
         return thread;

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.vxlan.threads.StackHeadroom;
 import io.dunlin.tcp.TcpStack;
 import java.io.InterruptedIOException;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +41,7 @@ final class StackLock {
         this.timer = timer;
         this.mutex = mutex;
         this.activity = new StackCondition(mutex, () -> CallerRuns.NEVER);
+        StackHeadroom.require(); // The first call initializes classes, which an overflow would leave unusable.
     }
 
     StackCondition newCondition() {
@@ -47,6 +49,7 @@ final class StackLock {
     }
 
     void lock() {
+        requireHeadroom();
         mutex.lock();
         try {
             haltUnlessSurvivor();
@@ -54,6 +57,17 @@ final class StackLock {
         } catch (RuntimeException | Error e) {
             mutex.unlock(); // The caller's finally block has not been entered yet.
             throw e;
+        }
+    }
+
+    /** Lets a nearly full stack overflow before anything has changed. Work that is under way has passed this check. */
+    private void requireHeadroom() {
+        try {
+            StackHeadroom.require();
+        } catch (StackOverflowError e) {
+            if (!mutex.isHeldByCurrentThread() && !device.callerRuns().isProcessing()) {
+                throw e;
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.workers;
 
+import io.dunlin.vxlan.threads.StackHeadroom;
 import io.dunlin.tcp.sockets.CallerRuns;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
@@ -159,7 +160,7 @@ final class CallerPaths implements AutoCloseable {
 
         @Override
         public long receiveUntil(BooleanSupplier isDone, long nanos, boolean isInterruptible) {
-            return mayReceive() ? leader.lead(isDone, nanos, isInterruptible) : nanos;
+            return mayReceive() && StackHeadroom.isAvailable() ? leader.lead(isDone, nanos, isInterruptible) : nanos;
         }
 
         @Override
@@ -169,7 +170,13 @@ final class CallerPaths implements AutoCloseable {
 
         @Override
         public boolean isProcessing() {
-            return workers.stream().anyMatch(Worker::isRunByCurrentThread);
+            // This runs on nearly full stacks, so it avoids streams, which may have to load classes.
+            for (int i = 0; i < workers.size(); i++) {
+                if (workers.get(i).isRunByCurrentThread()) {
+                    return true;
+                }
+            }
+            return worker.isRunByCurrentThread();
         }
     }
 }
