@@ -7,6 +7,9 @@ module io.dunlin.vxlan {
     requires static transitive org.jspecify;
 
     exports io.dunlin.vxlan;
+    exports io.dunlin.vxlan.errors to
+            io.dunlin.daemon,
+            io.dunlin.node;
     exports io.dunlin.vxlan.io;
     exports io.dunlin.vxlan.io.linux;
     exports io.dunlin.vxlan.packet;

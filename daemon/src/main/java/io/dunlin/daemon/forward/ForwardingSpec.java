@@ -1,5 +1,6 @@
 package io.dunlin.daemon.forward;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
@@ -74,7 +75,7 @@ public record ForwardingSpec(
                     errors);
         } catch (IOException e) {
             String hint =
-                    e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
+                    e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)
                             ? ": choose another port, or 0 for any free port"
                             : "";
             throw new BadInput((listen == null ? "" : "listen address \"" + listen + "\": ") + OneLine.of(e) + hint, e);

@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.aead;
 
+import java.util.Locale;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -34,7 +35,7 @@ final class Openssl implements AeadEngine {
         if (major != MAJOR) {
             return new AeadEngines.Probe.Missing("OpenSSL", "version " + major + " is not supported: expected 3");
         }
-        String text = "OpenSSL %d.%d.%d".formatted(major, version >>> 20 & 0xff, version >>> 4 & 0xff);
+        String text = String.format(Locale.ROOT, "OpenSSL %d.%d.%d", major, version >>> 20 & 0xff, version >>> 4 & 0xff);
         return new AeadEngines.Probe.Found(new Openssl(text));
     }
 

@@ -1,5 +1,7 @@
 package io.dunlin.ipsec.rotation;
 
+import java.util.Locale;
+
 /**
  * Identifies a key in the ring. If two leaders independently create keys for the same epoch, the random tag orders them
  * consistently on all nodes. Not secret.
@@ -29,6 +31,6 @@ public record KeyId(long epoch, long tag) implements Comparable<KeyId> {
 
     @Override
     public String toString() {
-        return "%d-%016x".formatted(epoch, tag);
+        return String.format(Locale.ROOT, "%d-%016x", epoch, tag);
     }
 }

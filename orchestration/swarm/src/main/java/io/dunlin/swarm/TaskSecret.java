@@ -41,8 +41,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
         }
         if (uid < 0 || gid < 0 || (mode & ~ALL_PERMISSIONS) != 0) {
             throw new IllegalArgumentException(
-                    "secret %s, uid %d, gid %d, mode %04o: IDs must not be negative, and the mode must be at most 0777"
-                            .formatted(source, uid, gid, mode));
+                    String.format(Locale.ROOT, "secret %s, uid %d, gid %d, mode %04o: IDs must not be negative, and the mode must be at most 0777", source, uid, gid, mode));
         }
         target = target.replaceFirst("^" + DIRECTORY + "/(?=[^/]+$)", "");
     }

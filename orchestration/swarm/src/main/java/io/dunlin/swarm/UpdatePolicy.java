@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import java.util.Locale;
 import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +130,6 @@ public final class UpdatePolicy {
 
     @Override
     public String toString() {
-        return "parallelism %d, delay %s, monitor %s, failure ratio %s, start first %b, on failure %s"
-                .formatted(settings().toArray());
+        return String.format(Locale.ROOT, "parallelism %d, delay %s, monitor %s, failure ratio %s, start first %b, on failure %s", settings().toArray());
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -188,12 +189,9 @@ public final class NioUdpSocket implements UdpBatchSocket {
         } catch (NoRouteToHostException e) {
             batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
         } catch (IOException e) {
-            // The JDK has no specific exception types for "message too long" and "network unreachable", so match their
-            // strerror(3) messages.
-            String message = String.valueOf(e.getMessage());
-            if (message.contains("too long")) {
+            if (SocketError.EMSGSIZE.isCauseOf(e)) {
                 batch.drop(i, DropReason.UNDERLAY_TOO_BIG);
-            } else if (message.contains("unreachable")) {
+            } else if (SocketError.ENETUNREACH.isCauseOf(e)) {
                 batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
             } else {
                 batch.drop(i, DropReason.UNDERLAY_REFUSED);

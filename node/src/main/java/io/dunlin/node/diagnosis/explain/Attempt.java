@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.HostSockets.NamespaceRunner;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
@@ -139,11 +140,10 @@ record Attempt(Outcome outcome, String error) {
 
     /**
      * A server that resets a connection at once, as the routing mesh does with a client that it cannot serve, races with
-     * the return of connect. It has accepted the connection either way. The JDK reports ECONNRESET and EPIPE only as text.
+     * the return of connect. It has accepted the connection either way.
      */
     private static boolean isResetAfterHandshake(SocketException failure) {
-        String message = Objects.requireNonNullElse(failure.getMessage(), "");
-        return message.startsWith("Connection reset") || message.startsWith("Broken pipe");
+        return SocketError.ECONNRESET.isCauseOf(failure) || SocketError.EPIPE.isCauseOf(failure);
     }
 
     boolean isAccepted() {

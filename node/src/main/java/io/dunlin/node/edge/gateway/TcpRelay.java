@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
@@ -136,15 +137,13 @@ final class TcpRelay implements EventLoop.Handler {
             end();
             return;
         }
-        boolean isConnectionRefused = reason instanceof ConnectException;
-        boolean isTimeout =
-                isConnectionRefused && String.valueOf(reason.getMessage()).contains("timed out");
-        if (isConnectionRefused && !isTimeout) {
+        boolean isRefusalOrTimeout = reason instanceof ConnectException;
+        if (isRefusalOrTimeout && SocketError.ECONNREFUSED.isCauseOf(reason)) {
             host.withTcp(_ -> {
                 pending.refuse();
                 return true;
             });
-        } else if (!isTimeout) {
+        } else if (!isRefusalOrTimeout) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.TCP, pending.sequence()));
         }
         end();

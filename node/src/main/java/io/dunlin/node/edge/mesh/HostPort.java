@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
@@ -72,7 +73,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         try {
             listen();
         } catch (BindException e) {
-            throw String.valueOf(e.getMessage()).contains("in use")
+            throw SocketError.EADDRINUSE.isCauseOf(e)
                     ? new IOException(
                             "the port is in use by another program on this host: stop that program, or publish another port",
                             e)

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import java.util.Locale;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.dunlin.gossip.wire.PrintableText;
@@ -106,7 +107,7 @@ final class ProxyHeader {
         int last = received.position() - 1;
         if (last < signature.length && received.get(last) != signature[last]) {
             throw invalid(
-                    "byte %d is 0x%02x: expected the signature of version 1 or 2".formatted(last, received.get(last)));
+                    String.format(Locale.ROOT, "byte %d is 0x%02x: expected the signature of version 1 or 2", last, received.get(last)));
         }
     }
 

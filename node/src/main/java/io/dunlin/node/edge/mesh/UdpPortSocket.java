@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import java.io.IOException;
@@ -26,7 +27,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
             return new UdpPortSocket(channel, chosen);
         } catch (BindException e) {
             channel.close();
-            if (String.valueOf(e.getMessage()).contains("assign")) { // EADDRNOTAVAIL
+            if (SocketError.EADDRNOTAVAIL.isCauseOf(e)) {
                 return null;
             }
             throw e;

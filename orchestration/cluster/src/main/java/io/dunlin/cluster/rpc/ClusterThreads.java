@@ -1,5 +1,6 @@
 package io.dunlin.cluster.rpc;
 
+import java.net.Proxy;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
@@ -27,6 +28,6 @@ public final class ClusterThreads {
 
     /** Returns a socket that an interrupt of such a thread closes. For a platform thread, only a channel does that. */
     static Socket interruptibleSocket() throws IOException {
-        return MONITORS_PIN ? SocketChannel.open().socket() : new Socket();
+        return MONITORS_PIN ? SocketChannel.open().socket() : new Socket(Proxy.NO_PROXY);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.manage;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -37,7 +38,7 @@ final class TextRules {
                 String kind = isUnpaired
                         ? "an unpaired surrogate"
                         : c == '\n' || c == '\r' ? "a line break" : "a control character";
-                return Optional.of("%s contains %s (U+%04X) at position %d: remove it".formatted(what, kind, c, i + 1));
+                return Optional.of(String.format(Locale.ROOT, "%s contains %s (U+%04X) at position %d: remove it", what, kind, c, i + 1));
             }
         }
         return Optional.empty();
