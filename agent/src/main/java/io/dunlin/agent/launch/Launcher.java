@@ -1,5 +1,8 @@
 package io.dunlin.agent.launch;
 
+import io.dunlin.agent.patch.IsolatedTls;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.gossip.links.streams.TlsEngines;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.node.AgentNode;
 import io.dunlin.agent.options.AgentOptions;
@@ -99,6 +102,9 @@ public final class Launcher {
     private void prepareJvm() throws IOException {
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
+        var tls = new IsolatedTls(instrumentation);
+        Tls.useProvider(tls);
+        TlsEngines.useProvider(tls);
         if (Runtime.getRuntime().availableProcessors() > 1) {
             newThread("dunlin-preload", StartClasses::preload).start();
         }

@@ -61,7 +61,7 @@ public final class Caller {
             } else if (loader == null && type.getName().equals("jdk.nio.Channels")) {
                 return true;
             } else if (loader != null && !loader.equals(PLATFORM)) {
-                return loader.equals(AGENT);
+                return loader.equals(AGENT) || loader instanceof IsolatedTls;
             }
         }
         return AGENT.equals(Thread.currentThread().getContextClassLoader());

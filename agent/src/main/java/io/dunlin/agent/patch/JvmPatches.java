@@ -41,7 +41,7 @@ public final class JvmPatches {
      */
     public static JvmPatches prepare(Instrumentation instrumentation, PatchGroup... additional) {
         List<PatchGroup> groups = new ArrayList<>(
-                List.of(new HostLookupPatches(), new NamePatches(), new InterfacePatches(), new ChannelPatches()));
+                List.of(new HostLookupPatches(), new NamePatches(), new InterfacePatches(), new ChannelPatches(), new PropertyPatches()));
         groups.addAll(List.of(additional));
 
         JavaBase javaBase = new JavaBase(instrumentation);

@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.exchange;
 
+import io.dunlin.ipsec.secret.KeyProviders;
 import static io.dunlin.ipsec.exchange.MlKem.CIPHERTEXT_LENGTH;
 import static io.dunlin.ipsec.exchange.MlKem.ENCAPSULATION_KEY_LENGTH;
 
@@ -148,21 +149,21 @@ public final class HybridKem {
     }
 
     private KeyPair generateX25519() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance(X25519);
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(X25519, KeyProviders.of(X25519));
         generator.initialize(NamedParameterSpec.X25519, random);
         return generator.generateKeyPair();
     }
 
     /** Runs X25519 with the public key at the end of a share. The JDK rejects a point of small order. */
     static byte[] agree(PrivateKey own, byte[] share) throws GeneralSecurityException {
-        KeyAgreement agreement = KeyAgreement.getInstance(X25519);
+        KeyAgreement agreement = KeyAgreement.getInstance(X25519, KeyProviders.of(X25519));
         agreement.init(own);
         agreement.doPhase(publicKey(X25519, X25519_HEADER, tail(share, X25519_LENGTH)), true);
         return agreement.generateSecret();
     }
 
     static PublicKey publicKey(String algorithm, String header, byte[] raw) throws GeneralSecurityException {
-        return KeyFactory.getInstance(algorithm)
+        return KeyFactory.getInstance(algorithm, KeyProviders.of(algorithm))
                 .generatePublic(new X509EncodedKeySpec(concat(HexFormat.of().parseHex(header), raw)));
     }
 

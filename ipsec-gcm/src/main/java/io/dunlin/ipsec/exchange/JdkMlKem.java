@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.exchange;
 
+import io.dunlin.ipsec.secret.KeyProviders;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -18,7 +19,7 @@ final class JdkMlKem implements MlKem {
 
     @Override
     public Keys generate(SecureRandom random) throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM));
         generator.initialize(new NamedParameterSpec("ML-KEM-768"), random);
         return new Pair(generator.generateKeyPair());
     }
@@ -27,7 +28,7 @@ final class JdkMlKem implements MlKem {
     public Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException {
         PublicKey key = HybridKem.publicKey(ALGORITHM, HEADER, encapsulationKey);
         KEM.Encapsulated result =
-                KEM.getInstance(ALGORITHM).newEncapsulator(key, random).encapsulate();
+                KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM)).newEncapsulator(key, random).encapsulate();
         return new Encapsulated(result.encapsulation(), result.key().getEncoded());
     }
 
@@ -39,7 +40,7 @@ final class JdkMlKem implements MlKem {
 
         @Override
         public byte[] decapsulate(byte[] ciphertext) throws GeneralSecurityException {
-            return KEM.getInstance(ALGORITHM)
+            return KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM))
                     .newDecapsulator(pair.getPrivate())
                     .decapsulate(ciphertext)
                     .getEncoded();

@@ -1,5 +1,7 @@
 package io.dunlin.gossip.links.protocol;
 
+import java.security.Provider;
+import java.security.Security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.links.streams.ByteStream;
@@ -187,7 +189,7 @@ public final class Handshake {
     }
 
     private KeyPair generateKeyPair() throws GeneralSecurityException {
-        var generator = KeyPairGenerator.getInstance("X25519");
+        var generator = KeyPairGenerator.getInstance("X25519", keyProvider());
         generator.initialize(NamedParameterSpec.X25519, random);
         return generator.generateKeyPair();
     }
@@ -201,9 +203,9 @@ public final class Handshake {
     private static byte[] agree(KeyPair own, byte[] peerKey) throws GeneralSecurityException {
         byte[] encoded = Arrays.copyOf(X25519_HEADER, X25519_HEADER.length + PUBLIC_KEY_LENGTH);
         System.arraycopy(peerKey, 0, encoded, X25519_HEADER.length, PUBLIC_KEY_LENGTH);
-        var agreement = KeyAgreement.getInstance("X25519");
+        var agreement = KeyAgreement.getInstance("X25519", keyProvider());
         agreement.init(own.getPrivate());
-        agreement.doPhase(KeyFactory.getInstance("X25519").generatePublic(new X509EncodedKeySpec(encoded)), true);
+        agreement.doPhase(KeyFactory.getInstance("X25519", keyProvider()).generatePublic(new X509EncodedKeySpec(encoded)), true);
         return agreement.generateSecret();
     }
 
@@ -247,5 +249,13 @@ public final class Handshake {
             expand.update(purpose.getBytes(UTF_8));
             return expand.doFinal(new byte[] {1});
         }
+    }
+
+    /** Prefers the JDK's X25519 to one that the application has installed, which may refuse the JDK's parameters. */
+    private static Provider keyProvider() throws GeneralSecurityException {
+        Provider own = Security.getProvider("SunEC");
+        return own != null && own.getService("KeyPairGenerator", "X25519") != null
+                ? own
+                : KeyPairGenerator.getInstance("X25519").getProvider();
     }
 }

@@ -1,5 +1,8 @@
 package io.dunlin.gossip.links.streams;
 
+import java.security.Provider;
+import java.util.Optional;
+import java.util.function.Supplier;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -30,13 +33,20 @@ public final class TlsEngines {
     /** Limits the memory that unauthenticated clients can occupy in the session cache. */
     private static final int CACHED_SESSIONS = 16;
 
+    private static volatile Optional<Supplier<Provider>> provider = Optional.empty();
+
     private final SSLContext context;
 
     private TlsEngines(KeyManager[] keys, SecureRandom random) throws GeneralSecurityException {
-        context = SSLContext.getInstance("TLS");
+        context = provider.isPresent() ? SSLContext.getInstance("TLS", provider.get().get()) : SSLContext.getInstance("TLS");
         context.init(keys, new TrustManager[] {new AnyServer()}, random);
         context.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS);
         context.getClientSessionContext().setSessionCacheSize(CACHED_SESSIONS);
+    }
+
+    /** Replaces the JVM's preferred TLS provider. Only the agent, which has its own copy of this class, may call this. */
+    public static void useProvider(Supplier<Provider> replacement) {
+        provider = Optional.of(replacement);
     }
 
     public static TlsEngines forClient(SecureRandom random) throws IOException {

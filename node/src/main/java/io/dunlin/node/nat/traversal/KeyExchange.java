@@ -1,5 +1,6 @@
 package io.dunlin.node.nat.traversal;
 
+import io.dunlin.ipsec.secret.KeyProviders;
 import io.dunlin.ipsec.secret.Hkdf;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ final class KeyExchange {
         var scalar = new byte[KEY_LENGTH];
         random.nextBytes(scalar);
         try {
-            factory = KeyFactory.getInstance("X25519");
+            factory = KeyFactory.getInstance("X25519", KeyProviders.of("X25519"));
             privateKey = factory.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, scalar));
             publicKey = multiply(BASE_POINT);
         } catch (GeneralSecurityException e) {
@@ -83,7 +84,7 @@ final class KeyExchange {
     }
 
     private byte[] multiply(BigInteger point) throws GeneralSecurityException {
-        var agreement = KeyAgreement.getInstance("X25519");
+        var agreement = KeyAgreement.getInstance("X25519", KeyProviders.of("X25519"));
         agreement.init(privateKey);
         agreement.doPhase(factory.generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, point)), true);
         return agreement.generateSecret();

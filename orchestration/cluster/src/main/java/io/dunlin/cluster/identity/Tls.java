@@ -1,5 +1,7 @@
 package io.dunlin.cluster.identity;
 
+import java.security.Provider;
+import java.util.function.Supplier;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
 import java.net.Socket;
@@ -27,9 +29,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * certificate.
  */
 public final class Tls {
-    private static final char[] IN_MEMORY = "memory".toCharArray();
+    private static volatile Optional<Supplier<Provider>> provider = Optional.empty();
 
     private Tls() {}
+
+    /** Replaces the JVM's preferred TLS provider. Only the agent, which has its own copy of this class, may call this. */
+    public static void useProvider(Supplier<Provider> replacement) {
+        provider = Optional.of(replacement);
+    }
 
     /** Returns parameters that allow only TLS 1.3 and request an optional client certificate. */
     public static SSLParameters parameters() {
@@ -41,22 +48,15 @@ public final class Tls {
 
     /** Creates the TLS context for a swarm member. */
     public static SSLContext of(Credentials own, Clock clock) throws GeneralSecurityException, IOException {
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
         X509Certificate root = own.roots().stream()
                 .filter(each -> Certificates.isSignedBy(own.certificate(), each))
                 .findFirst()
                 .orElseThrow(() ->
                         new UntrustedPeerException("this node's certificate was not issued by a trusted root CA"));
         // The chain includes the root CA certificate, because a joining node knows only its digest.
-        store.setKeyEntry("node", own.key(), IN_MEMORY, new Certificate[] {own.certificate(), root});
-        // This key manager reads the store once. "PKIX" would decrypt the key for every handshake, and the store's
-        // 10,000
-        // rounds of PBKDF2 cost several times as much as the handshake itself.
-        var keys = KeyManagerFactory.getInstance("SunX509");
-        keys.init(store, IN_MEMORY);
+        var key = new NodeKey(own.key(), List.of(own.certificate(), root));
         return context(
-                keys.getKeyManagers(), new SwarmTrust(presented -> requireManager(presented[0], own.roots(), clock)));
+                new KeyManager[] {key}, new SwarmTrust(presented -> requireManager(presented[0], own.roots(), clock)));
     }
 
     /** Creates the TLS context for a joining node, which has a join token but no certificate. */
@@ -87,7 +87,7 @@ public final class Tls {
     }
 
     private static SSLContext context(KeyManager[] keys, TrustManager trust) throws GeneralSecurityException {
-        var context = SSLContext.getInstance("TLSv1.3");
+        var context = provider.isPresent() ? SSLContext.getInstance("TLSv1.3", provider.get().get()) : SSLContext.getInstance("TLSv1.3");
         context.init(keys, new TrustManager[] {trust}, null);
         return context;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.interop.lab;
 
+import java.util.stream.Stream;
 import static java.util.stream.Collectors.joining;
 
 import java.io.File;
@@ -29,6 +30,7 @@ public final class Jvm {
     private final List<String> arguments;
     private final List<String> options =
             new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx192m"));
+    private final List<Path> libraries = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
     private @Nullable String agentOptions;
     private Jdk jdk = Jdk.TESTED;
@@ -63,6 +65,12 @@ public final class Jvm {
     /** Adds JVM options. They follow the defaults, so that {@code -Xmx} overrides the default heap size. */
     public Jvm options(String... more) {
         options.addAll(List.of(more));
+        return this;
+    }
+
+    /** Appends to the class path. */
+    public Jvm libraries(List<Path> more) {
+        libraries.addAll(more);
         return this;
     }
 
@@ -102,7 +110,7 @@ public final class Jvm {
             command.add("-javaagent:" + readable(AGENT_JAR) + (agentOptions.isEmpty() ? "" : "=" + agentOptions));
         }
         command.add("-cp");
-        command.add(classPath.apply(jdk).stream().map(this::readable).collect(joining(File.pathSeparator)));
+        command.add(Stream.concat(classPath.apply(jdk).stream(), libraries.stream()).map(this::readable).collect(joining(File.pathSeparator)));
         command.add(main);
         command.addAll(arguments);
         ProcessBuilder process = host.process(command, ordinaryUser);

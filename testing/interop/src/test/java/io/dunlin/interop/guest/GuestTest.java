@@ -1,0 +1,79 @@
+package io.dunlin.interop.guest;
+
+import io.dunlin.interop.lab.Child;
+import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
+import io.dunlin.interop.lab.Jvm;
+import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.MavenProject;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import static org.assertj.core.api.Assertions.assertThat;
+
+@Tag("slow")
+class GuestTest {
+    @RegisterExtension
+    final Lab lab = new Lab();
+
+    private static Jvm application(Host host, String... commands) {
+        return host.java(Application.class, commands).libraries(MavenProject.classPath("programs/providers")).options("-Xss256k");
+    }
+
+    private void assertPropertiesTakeEffect(Child withAgent) {
+        String expected = application(lab.loopbackHost(), "properties").start().awaitValue("properties -> ");
+        assertThat(expected).contains("Asia/Tokyo", "TLSv1.1", "[TLS_RSA_WITH_AES_128_CBC_SHA]");
+        assertThat(withAgent.awaitValue("properties -> ")).isEqualTo(expected);
+    }
+
+    @Test
+    void aClusterWithAKeyToleratesTheApplicationsSettingsAndStackOverflows() {
+        Host host = lab.loopbackHost();
+        String network = "network=backend,encrypted,key-file=" + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+        Child server = application(host, "properties", "customize", "listen").agent("name=server," + network).start();
+        assertPropertiesTakeEffect(server);
+        assertThat(server.awaitValue("customize -> ")).isEqualTo("Conscrypt");
+        server.awaitLine("listen -> ");
+
+        Child client = application(lab.loopbackHost(), "overflow", "call")
+                .agent("name=client,join=" + host.address() + "," + network)
+                .start();
+
+        assertThat(client.awaitValue("overflow -> ")).isEqualTo("6");
+        assertThat(client.awaitValue("call -> ")).isEqualTo("42");
+        assertThat(client.output()).doesNotContain("StackOverflowError");
+        client.send("late-property");
+        assertThat(client.awaitLine("jdk.net.hosts.file")).contains("warning", "-D");
+    }
+
+    @Test
+    void aSwarmsTlsAndTheApplicationsSettingsAreIndependent() {
+        Host manager = lab.loopbackHost();
+        manager.overlayNode("run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
+        String init = manager.overlayNode("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address()).run();
+        manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend").run();
+        Path token = manager.write("token", init);
+        Child server = application(lab.loopbackHost(), "properties", "customize", "listen")
+                .agent("name=server,network=backend,state=state,join=" + manager.address() + ",token-file=" + token)
+                .start();
+        assertPropertiesTakeEffect(server);
+        server.awaitLine("listen -> ");
+
+        // A promotion needs new TLS connections in both directions, and the next join needs both managers.
+        manager.overlayNode("node", "promote", "server").run();
+        Host host = lab.loopbackHost();
+        var classPath = new ArrayList<>(MavenProject.classPath("programs/providers"));
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(classPath::add);
+        String output = host.java(classPath, LibraryApplication.class.getName(), host.address(), manager.address(), token.toString())
+                .on(Jdk.BUILD)
+                .run();
+
+        assertThat(output).contains("Conscrypt got 42");
+        assertThat(manager.overlayNode("node", "ls").run()).containsPattern("(?i)server.* reachable");
+    }
+}
