@@ -141,7 +141,9 @@
                   <exclude>org.jspecify:*</exclude>
                   <exclude>com.google.errorprone:*</exclude>
                   <exclude>io.microraft:*</exclude> <!-- The jar of cluster has its own copy. -->
-                  <!-- The agent does not serve Docker's Engine API. -->
+                  <!-- The agent serves neither Docker nor its Engine API, and runs no tasks. -->
+                  <exclude>io.dunlin:docker</exclude>
+                  <exclude>io.dunlin:runners</exclude>
                   <exclude>io.dunlin:engine-api</exclude>
                   <exclude>io.netty:*</exclude>
                 </excludes>

@@ -2,9 +2,7 @@ package io.dunlin.agent.sockets;
 
 import io.dunlin.nio.routing.ConnectRoute;
 import io.dunlin.agent.patch.Caller;
-import io.dunlin.nio.routing.HostFirewall;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

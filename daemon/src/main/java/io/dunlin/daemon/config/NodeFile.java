@@ -1,6 +1,5 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.EndpointSpec;
@@ -39,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses a node's YAML configuration file into a {@link NodePlan}. */
 public final class NodeFile {
+    /** This repeats {@code DockerPlugin.RUN}, because the agent reads these files without that class. */
+    private static final Path DOCKER_RUN = Path.of("/run");
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
@@ -306,7 +308,7 @@ public final class NodeFile {
         boolean isEnabled = asBoolean(text)
                 .orElseThrow(() -> new IllegalArgumentException("\"" + text
                         + "\": expected true, false, or the directory that contains docker.sock, such as /run"));
-        return isEnabled ? Optional.of(DockerPlugin.RUN) : Optional.empty();
+        return isEnabled ? Optional.of(DOCKER_RUN) : Optional.empty();
     }
 
     private DesiredNetwork network(MappingReader from) {

@@ -7,7 +7,6 @@ import java.net.StandardSocketOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketOption;

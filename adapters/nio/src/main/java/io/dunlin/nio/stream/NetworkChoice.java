@@ -6,7 +6,6 @@ import java.util.Objects;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
 import java.net.SocketAddress;
@@ -15,8 +14,6 @@ import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AlreadyConnectedException;
 import java.nio.channels.ConnectionPendingException;
 import java.nio.channels.spi.SelectorProvider;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,7 +14,6 @@ import io.dunlin.tcp.sockets.NonBlockingListener;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
 import java.net.ServerSocket;
