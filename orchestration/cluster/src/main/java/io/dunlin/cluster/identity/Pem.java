@@ -1,5 +1,7 @@
 package io.dunlin.cluster.identity;
 
+import java.security.Provider;
+import java.security.Security;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -98,8 +100,10 @@ final class Pem {
         return blocks;
     }
 
+    /** Prefers the JDK's parser, because Conscrypt's reads the validity in the calendar of the default locale. */
     static X509Certificate certificate(byte[] bytes) throws GeneralSecurityException {
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes));
+        Provider own = Security.getProvider("SUN");
+        CertificateFactory factory = own == null ? CertificateFactory.getInstance("X.509") : CertificateFactory.getInstance("X.509", own);
+        return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(bytes));
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.identity;
 
+import java.security.cert.Certificate;
 import java.security.Provider;
 import java.util.function.Supplier;
 import io.dunlin.cluster.state.Role;
@@ -41,6 +42,11 @@ public final class Tls {
         parameters.setProtocols(new String[] {"TLSv1.3"});
         parameters.setWantClientAuth(true);
         return parameters;
+    }
+
+    /** Returns a peer's certificate in a form that does not depend on the TLS provider. */
+    public static X509Certificate reparse(Certificate presented) throws GeneralSecurityException {
+        return Pem.certificate(presented.getEncoded());
     }
 
     /** Creates the TLS context for a swarm member. */
@@ -108,7 +114,11 @@ public final class Tls {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
             try {
-                server.accept(chain);
+                var parsed = new X509Certificate[chain.length];
+                for (int i = 0; i < chain.length; i++) {
+                    parsed[i] = reparse(chain[i]);
+                }
+                server.accept(parsed);
             } catch (IOException | GeneralSecurityException e) {
                 throw new CertificateException(e.getMessage(), e);
             }

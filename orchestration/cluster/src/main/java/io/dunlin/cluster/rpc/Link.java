@@ -1,5 +1,6 @@
 package io.dunlin.cluster.rpc;
 
+import java.security.GeneralSecurityException;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -99,7 +100,13 @@ public final class Link implements Closeable {
     /** Performs the server side of the TLS handshake on an accepted connection, whose first byte has been read. */
     static Link accept(Socket plain, int firstByte, SSLContext tls, Duration timeout) throws IOException {
         var consumed = new ByteArrayInputStream(new byte[] {(byte) firstByte});
-        var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, consumed, true);
+        SSLSocket socket;
+        try {
+            socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, consumed, true);
+        } catch (UnsupportedOperationException _) {
+            // That method is optional, and Conscrypt lacks it.
+            socket = (SSLSocket) tls.getSocketFactory().createSocket(new RewoundSocket(plain, firstByte), null, plain.getPort(), true);
+        }
         handshake(plain, socket, false, timeout);
         return new Link(String.valueOf(plain.getRemoteSocketAddress()), plain, socket, false);
     }
@@ -118,11 +125,11 @@ public final class Link implements Closeable {
         return isTunneled;
     }
 
-    /** Returns the peer's certificate; empty if it presented none. */
+    /** Returns the peer's certificate; empty if it presented none, or a malformed one. */
     public Optional<X509Certificate> certificate() {
         try {
-            return Optional.of((X509Certificate) socket.getSession().getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
+            return Optional.of(Tls.reparse(socket.getSession().getPeerCertificates()[0]));
+        } catch (SSLPeerUnverifiedException | GeneralSecurityException e) {
             return Optional.empty();
         }
     }

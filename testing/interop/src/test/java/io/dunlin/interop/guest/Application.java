@@ -1,5 +1,7 @@
 package io.dunlin.interop.guest;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -56,6 +58,8 @@ public final class Application {
 
     /** Sets properties that the JDK reads only once, and returns their effects. */
     private static List<Object> setProperties() throws Exception {
+        System.setProperty("java.util.logging.config.file", Files.writeString(Path.of("logging.properties"), "shop.level=FINE").toString());
+        boolean isDebugging = System.getLogger("shop").isLoggable(System.Logger.Level.DEBUG);
         System.setProperty("user.timezone", "Asia/Tokyo");
         System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "37");
         System.setProperty("jdk.tls.client.protocols", "TLSv1.2,TLSv1.1");
@@ -73,6 +77,7 @@ public final class Application {
                 Runtime.version().feature() == 17 ? "fixed" : ForkJoinPool.getCommonPoolParallelism(),
                 List.of(engine.getEnabledProtocols()),
                 List.of(engine.getEnabledCipherSuites()),
+                isDebugging,
                 helloBytes);
     }
 

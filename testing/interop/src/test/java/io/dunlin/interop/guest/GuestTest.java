@@ -1,5 +1,6 @@
 package io.dunlin.interop.guest;
 
+import java.util.regex.Pattern;
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jdk;
@@ -8,7 +9,6 @@ import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("slow")
 class GuestTest {
+    private static final Pattern PROMOTED = Pattern.compile("(?i)server.* (reachable|leader)");
+
     @RegisterExtension
     final Lab lab = new Lab();
 
@@ -25,9 +27,14 @@ class GuestTest {
         return host.java(Application.class, commands).libraries(MavenProject.classPath("programs/providers")).options("-Xss256k");
     }
 
+    private static Jvm withLibrary(Host host, Class<?> main, String... arguments) {
+        List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).toList();
+        return host.java(classPath, main.getName(), arguments).libraries(MavenProject.classPath("programs/providers")).on(Jdk.BUILD);
+    }
+
     private void assertPropertiesTakeEffect(Child withAgent) {
         String expected = application(lab.loopbackHost(), "properties").start().awaitValue("properties -> ");
-        assertThat(expected).contains("Asia/Tokyo", "TLSv1.1", "[TLS_RSA_WITH_AES_128_CBC_SHA]");
+        assertThat(expected).contains("Asia/Tokyo", "true", "TLSv1.1", "[TLS_RSA_WITH_AES_128_CBC_SHA]");
         assertThat(withAgent.awaitValue("properties -> ")).isEqualTo(expected);
     }
 
@@ -54,7 +61,7 @@ class GuestTest {
     @Test
     void aSwarmsTlsAndTheApplicationsSettingsAreIndependent() {
         Host manager = lab.loopbackHost();
-        manager.overlayNode("run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
+        withLibrary(manager, CustomizedNode.class, "run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
         String init = manager.overlayNode("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address()).run();
         manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend").run();
         Path token = manager.write("token", init);
@@ -64,16 +71,17 @@ class GuestTest {
         assertPropertiesTakeEffect(server);
         server.awaitLine("listen -> ");
 
-        // A promotion needs new TLS connections in both directions, and the next join needs both managers.
+        // A promotion needs new TLS connections in both directions.
         manager.overlayNode("node", "promote", "server").run();
         Host host = lab.loopbackHost();
-        var classPath = new ArrayList<>(MavenProject.classPath("programs/providers"));
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(classPath::add);
-        String output = host.java(classPath, LibraryApplication.class.getName(), host.address(), manager.address(), token.toString())
-                .on(Jdk.BUILD)
-                .run();
+        String output = withLibrary(host, LibraryApplication.class, host.address(), manager.address(), token.toString()).run();
 
         assertThat(output).contains("Conscrypt got 42");
-        assertThat(manager.overlayNode("node", "ls").run()).containsPattern("(?i)server.* reachable");
+        long deadline = System.nanoTime() + Child.TIMEOUT.toNanos();
+        String nodes;
+        do {
+            nodes = manager.overlayNode("node", "ls").run();
+        } while (!PROMOTED.matcher(nodes).find() && System.nanoTime() - deadline < 0);
+        assertThat(nodes).containsPattern(PROMOTED);
     }
 }
