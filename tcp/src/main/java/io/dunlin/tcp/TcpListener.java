@@ -26,6 +26,7 @@ public final class TcpListener {
     /** The connections whose handshake is in progress. */
     private final Set<TcpConnection> handshaking = new HashSet<>();
 
+    private boolean isRefusing;
     private boolean isClosed;
 
     TcpListener(TcpStack stack, @Nullable IpAddress address, int port, int backlog, Runnable changed) {
@@ -87,7 +88,17 @@ public final class TcpListener {
         return !established.isEmpty();
     }
 
-    boolean hasUnaccepted() {
+    /** Refuses further SYNs. The handshakes in progress complete, and their connections can still be accepted. */
+    public void refuseNew() {
+        isRefusing = true;
+    }
+
+    boolean isRefusing() {
+        return isRefusing;
+    }
+
+    /** Returns whether {@link #close} would reset a connection. */
+    public boolean hasUnaccepted() {
         return hasPending() || !handshaking.isEmpty();
     }
 

@@ -344,7 +344,7 @@ public final class TcpStack {
         boolean isInitialSyn = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
         if (isInitialSyn && standIn != null) {
             standIn.onSyn(tuple, segment);
-        } else if (listener == null || !isInitialSyn || !budget.admitsConnection()) {
+        } else if (listener == null || listener.isRefusing() || !isInitialSyn || !budget.admitsConnection()) {
             refuse(tuple, segment);
         } else if (listener.hasCapacity()) {
             var _ = acceptSyn(tuple, listener, segment);

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -7,10 +8,18 @@ import java.net.SocketException;
 
 /** A server socket that listens on the overlay network. */
 final class OverlayServerSocket extends ServerSocket {
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofMillis(250);
+
     private final SocketHost host;
+    private final SocketOverTcp listener;
 
     OverlayServerSocket(SocketHost host) {
-        super(new SocketOverTcp(host, true));
+        this(host, new SocketOverTcp(host, true));
+    }
+
+    private OverlayServerSocket(SocketHost host, SocketOverTcp listener) {
+        super(listener);
+        this.listener = listener;
         this.host = host;
     }
 
@@ -22,5 +31,18 @@ final class OverlayServerSocket extends ServerSocket {
         var accepted = new OverlaySocket(host);
         implAccept(accepted);
         return accepted;
+    }
+
+    @Override
+    public void close() throws IOException {
+        close(HAND_OVER_TIMEOUT);
+    }
+
+    void close(Duration handOverTimeout) throws IOException {
+        try {
+            listener.handOverBacklog(handOverTimeout);
+        } finally {
+            super.close();
+        }
     }
 }

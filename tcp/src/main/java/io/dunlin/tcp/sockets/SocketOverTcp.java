@@ -49,6 +49,11 @@ final class SocketOverTcp extends SocketImpl {
     /** Whether a write is in progress. Other writes wait for it, so that their bytes do not interleave. */
     private boolean isWriting;
 
+    /** The thread that last called {@link #accept}, and whether a call is waiting for a connection. */
+    private @Nullable Thread acceptor;
+
+    private boolean isAcceptorIdle;
+
     /** What the socket holds in the socket stack. Guarded by the stack's lock. */
     private static final class Resources {
         private final SocketHost host;
@@ -284,13 +289,40 @@ final class SocketOverTcp extends SocketImpl {
             }
             Deadline deadline = deadline(settings.timeoutMillis());
             TcpConnection next = current.accept();
+            acceptor = Thread.currentThread();
+            isAcceptorIdle = next == null;
+            if (isAcceptorIdle) {
+                signal();
+            }
             while (next == null) {
                 await(deadline, "Accept timed out");
                 next = current.accept();
             }
+            isAcceptorIdle = false;
             var accepted = (SocketOverTcp) socket;
             accepted.settings.inherit(settings);
             accepted.adopt(next);
+        } finally {
+            unlock();
+        }
+    }
+
+    /**
+     * Refuses new connections, and gives another thread a moment to accept those that have arrived. A load balancer can
+     * redispatch a refused connection, but not one that is reset after its handshake.
+     */
+    void handOverBacklog(Duration timeout) {
+        host.lock();
+        try {
+            TcpListener current = resources.listener;
+            if (current == null || acceptor == null || !acceptor.isAlive() || acceptor.equals(Thread.currentThread())) {
+                return;
+            }
+            current.refuseNew();
+            Deadline deadline = host.deadline(current.hasUnaccepted() ? timeout : Duration.ZERO);
+            while ((current.hasUnaccepted() || !isAcceptorIdle) && !current.isClosed() && !deadline.isExpired()) {
+                deadline.awaitUninterruptibly(host, changed);
+            }
         } finally {
             unlock();
         }

@@ -1,5 +1,8 @@
 package io.dunlin.tcp.sockets;
 
+import java.net.ConnectException;
+import java.util.concurrent.FutureTask;
+import java.net.SocketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,5 +80,35 @@ class SocketHostTest {
         here.signalTo(() -> retransmitted.complete(Thread.currentThread()));
         retransmitted.get();
         assertThat(victim.get()).isNull();
+    }
+
+    @Test
+    void aClosingListenerRefusesNewConnectionsAndLetsItsAcceptorTakeTheOthers() throws Exception {
+        var address = new InetSocketAddress(NEAR.toInetAddress(), 80);
+        try (var listener = new OverlayServerSocket(near);
+                var first = new OverlaySocket(near);
+                var queued = new OverlaySocket(near);
+                var late = new OverlaySocket(near)) {
+            listener.bind(address);
+            first.connect(address);
+            listener.accept().close();
+            queued.connect(address);
+            var closing = new FutureTask<>(() -> {
+                listener.close(Duration.ofDays(1));
+                return true;
+            });
+            Thread closer = Thread.ofPlatform().daemon().start(closing);
+            while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+
+            assertThatThrownBy(() -> late.connect(address)).isInstanceOf(ConnectException.class);
+            try (var accepted = listener.accept()) {
+                assertThatThrownBy(listener::accept).isInstanceOf(SocketException.class);
+                closing.get();
+                accepted.getOutputStream().write(7);
+                assertThat(queued.getInputStream().read()).isEqualTo(7);
+            }
+        }
     }
 }
