@@ -84,7 +84,7 @@ class SocketHostTest {
 
     @Test
     void aClosingListenerRefusesNewConnectionsAndLetsItsAcceptorTakeTheOthers() throws Exception {
-        var address = new InetSocketAddress(NEAR.toInetAddress(), 80);
+        var address = new InetSocketAddress(Loopback.IPV4.toInetAddress(), 80);
         try (var listener = new OverlayServerSocket(near);
                 var first = new OverlaySocket(near);
                 var queued = new OverlaySocket(near);
