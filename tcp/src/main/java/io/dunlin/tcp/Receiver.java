@@ -140,6 +140,11 @@ final class Receiver {
                 && Sequence.isBefore(segment.sequence, Sequence.later(promised, next + 1));
     }
 
+    /** Returns whether a segment is a keep-alive probe. A zero-window probe looks the same, but meets a closed window. */
+    boolean isKeepAliveProbe(Segment segment) {
+        return segment.sequence == next - 1 && segment.length() == 0 && promised - next >= 1 << shift && available() == 0;
+    }
+
     /**
      * Returns whether an empty segment has an old sequence number only because the peer's view of the receive window is
      * outdated. The peer clamps the sequence number of empty segments to the right window edge that it last saw. That

@@ -120,6 +120,11 @@ public final class TcpConnection {
         updateBookkeeping();
     }
 
+    /** Returns the seconds of silence after which the peer sends a keep-alive probe, or 0 if it is not known to. */
+    public int peerKeepAliveSeconds() {
+        return keepAlive.peerIdleSeconds();
+    }
+
     /**
      * Sets the amount of heap memory that the caller uses for this connection, replacing the previous value. The amount
      * is charged to the memory budget until the connection is closed.
@@ -416,7 +421,11 @@ public final class TcpConnection {
     }
 
     void onSegment(Segment segment) {
-        keepAlive.onSegment(stack.now());
+        if (isConnected() && receiver.isKeepAliveProbe(segment)) {
+            keepAlive.onPeerProbe(stack.now());
+        } else {
+            keepAlive.onSegment(segment.length() == 0, stack.now());
+        }
         try {
             input.onSegment(segment, stack.now());
             finishEvent();

@@ -170,4 +170,44 @@ class ClosingRulesTest {
         connection.keepAlive(true);
         assertThat(script.sendTimes(1500)).containsExactly(1000L);
     }
+
+    private void takeProbe(TcpConnection connection) {
+        assertThat(script.take(FLAG_ACK, connection.nextExpected() - 1, script.own, 1000, 0).all()).hasSize(1);
+    }
+
+    @Test
+    void aProbeFromThePeerDoesNotPostponeTheOwnProbe() {
+        TcpConnection connection = withKeepAlive();
+        script.advanceTime(4000);
+        takeProbe(connection);
+        assertThat(script.sendTimes(1500)).containsExactly(1000L);
+    }
+
+    @Test
+    void thePeersIdleTimeIsMeasuredAcrossItsAnswersUntilItStopsProbing() {
+        TcpConnection connection = withKeepAlive();
+        assertThat(script.advanceTime(5000).all()).hasSize(1);
+        script.take(FLAG_ACK, FIRST, script.own, 1000, 0).advanceTime(2000);
+        assertThat(connection.peerKeepAliveSeconds()).isZero();
+        takeProbe(connection);
+        assertThat(connection.peerKeepAliveSeconds()).isEqualTo(7);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(connection.peerKeepAliveSeconds()).isEqualTo(7);
+            assertThat(script.advanceTime(5000).all()).isNotEmpty();
+            script.take(FLAG_ACK, FIRST, script.own, 1000, 0);
+        }
+        assertThat(connection.peerKeepAliveSeconds()).isZero();
+    }
+
+    @Test
+    void aZeroWindowProbeIsNotTakenForKeepAlive() {
+        TcpConnection connection = script.establish(1000);
+        do {
+            script.take(FLAG_ACK, connection.nextExpected(), script.own, 1000, 4096);
+        } while (script.last().window > 0);
+        script.advanceTime(3000).all();
+        takeProbe(connection);
+        assertThat(connection.peerKeepAliveSeconds()).isZero();
+    }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;

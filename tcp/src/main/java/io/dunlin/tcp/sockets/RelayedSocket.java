@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import jdk.net.ExtendedSocketOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
@@ -19,6 +20,9 @@ public interface RelayedSocket extends Closeable {
 
     /** Sets SO_SNDBUF, in bytes. */
     void setSendBufferSize(int bytes) throws IOException;
+
+    /** Enables keep-alive with the given TCP_KEEPIDLE and TCP_KEEPINTVL. Does nothing if the socket lacks these options. */
+    default void keepAlive(int idleSeconds, int intervalSeconds) throws IOException {}
 
     /** Returns a view of a non-blocking channel. */
     static RelayedSocket of(SocketChannel channel) {
@@ -41,6 +45,15 @@ public interface RelayedSocket extends Closeable {
             @Override
             public void setSendBufferSize(int bytes) throws IOException {
                 channel.setOption(StandardSocketOptions.SO_SNDBUF, bytes);
+            }
+
+            @Override
+            public void keepAlive(int idleSeconds, int intervalSeconds) throws IOException {
+                if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+                    channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+                    channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, intervalSeconds);
+                    channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, idleSeconds);
+                }
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Relays bytes in both directions between a non-blocking kernel socket and a TCP connection on an overlay network. Each
- * side is read only as fast as the other side accepts data, and a half-close is propagated. Not thread-safe.
+ * side is read only as fast as the other side accepts data, and a half-close and the overlay peer's keep-alive are propagated. Not thread-safe.
  *
  * <p>Once the connection is established, the relay buffers no data itself. Data that the kernel socket does not accept
  * stays in the connection's receive buffer, where it counts toward the node's memory budget and can be reclaimed.
@@ -40,6 +40,10 @@ public final class SocketRelay {
     private static final int MAX_WRITE_LIMIT = 1 << 20;
 
     private static final int NOT_PEEKED = -1;
+
+    // The Linux defaults for tcp_keepalive_time and tcp_keepalive_intvl.
+    private static final int MAX_IDLE_SECONDS = 7200;
+    private static final int MAX_INTERVAL_SECONDS = 75;
 
     private final SocketHost host;
     private final RelayedSocket socket;
@@ -92,6 +96,9 @@ public final class SocketRelay {
 
     /** Whether the overlay connection's send buffer is full. Guarded by the socket stack's lock. */
     private boolean isConnectionFull;
+
+    /** The overlay peer's keep-alive time that the kernel socket follows, or 0. Guarded by the socket stack's lock. */
+    private int keepAliveSeconds;
 
     private boolean isSocketEof;
     private boolean isConnectionEof;
@@ -147,6 +154,7 @@ public final class SocketRelay {
     public boolean isConcerned(TcpConnection connection) {
         return connection.available() > 0
                 || connection.isEnded()
+                || connection.peerKeepAliveSeconds() != keepAliveSeconds
                 || connection.state() == TcpState.CLOSED
                 || (isConnectionFull || isFinPending) && connection.isConnected() && connection.room() > 0;
     }
@@ -240,6 +248,7 @@ public final class SocketRelay {
         host.lock();
         try {
             skipDelivered(connection);
+            followKeepAlive(connection);
             int desired = isSocketFull ? 0 : Math.min(writeLimit, buffer.length);
             int bytes = connection.peek(buffer, 0, desired);
             boolean isClosed = connection.state() == TcpState.CLOSED;
@@ -263,6 +272,18 @@ public final class SocketRelay {
         if (delivered != NOT_PEEKED) {
             connection.skip(delivered);
             delivered = NOT_PEEKED;
+        }
+    }
+
+    /**
+     * Makes the kernel socket send keep-alive probes as often as the overlay peer, whose own probes end here. Each
+     * direction calls this, because the other may be closed. The caller must hold the socket stack's lock.
+     */
+    private void followKeepAlive(TcpConnection connection) throws IOException {
+        if (connection.peerKeepAliveSeconds() != keepAliveSeconds) {
+            keepAliveSeconds = connection.peerKeepAliveSeconds();
+            int idle = keepAliveSeconds == 0 ? MAX_IDLE_SECONDS : Math.min(keepAliveSeconds, MAX_IDLE_SECONDS);
+            socket.keepAlive(idle, Math.min(idle, MAX_INTERVAL_SECONDS));
         }
     }
 
@@ -302,6 +323,7 @@ public final class SocketRelay {
                 socket.close();
                 throw abortedException();
             }
+            followKeepAlive(connection);
             if (earlyData != null) {
                 begin(connection, earlyData);
             }

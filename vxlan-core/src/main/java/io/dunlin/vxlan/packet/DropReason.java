@@ -84,7 +84,7 @@ public enum DropReason {
 
     // ---- egress
     OUTSIDE_REFUSED(
-            "egress packet is a fragment, targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
+            "egress packet targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
 
     // ---- isolation
     ISOLATED("packet between an isolated endpoint and another endpoint or a virtual IP of its network"),

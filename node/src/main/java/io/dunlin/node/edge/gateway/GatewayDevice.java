@@ -1,5 +1,9 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.tcp.fragments.Reassembly;
+import java.util.function.LongSupplier;
+import io.dunlin.vxlan.wire.Ipv6Extension;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Signal;
@@ -28,6 +32,11 @@ final class GatewayDevice implements PacketDevice {
 
     private final NetworkGateway gateway;
     private final EgressPolicy policy;
+    private final Reassembly fragments;
+    private final LongSupplier nanoClock;
+
+    /** Identifies this gateway's fragments. It is a separate object, so that they do not keep a closed gateway in memory. */
+    private final Object fragmentScope = new Object();
 
     /**
      * Caches the most recent UDP flow, because the next datagram usually belongs to the same flow. Races between
@@ -36,10 +45,12 @@ final class GatewayDevice implements PacketDevice {
      */
     private @Nullable Flow lastFlow;
 
-    GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, EgressPolicy policy) {
+    GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, EgressPolicy policy, Reassembly fragments, LongSupplier nanoClock) {
         this.tcp = tcp;
         this.gateway = gateway;
         this.policy = policy;
+        this.fragments = fragments;
+        this.nanoClock = nanoClock;
     }
 
     @Override
@@ -64,18 +75,53 @@ final class GatewayDevice implements PacketDevice {
         }
         int transport = batch.transport(i);
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
-        boolean isFragment = isIpv4 && Ipv4Header.isFragment(memory, ip);
+        if (isIpv4 ? Ipv4Header.isFragment(memory, ip) : Ipv6Header.nextHeader(memory, ip) == Ipv6Extension.FRAGMENT) {
+            return handleFragment(client, Memory.of(memory.toArray(ip, batch.length(i))));
+        }
         int header = isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
-        // This also rejects packets with IP options, which applications do not send.
-        if (isFragment || transport != ip + header) {
+        // This rejects packets with IP options, which applications do not send.
+        if (transport != ip + header) {
             return DropReason.OUTSIDE_REFUSED;
         }
-        return switch (batch.protocol(i)) {
-            case IpProtocol.TCP -> handleTcp(batch, i, transport);
-            case IpProtocol.UDP -> handleUdp(batch, i, client, transport);
-            case IpProtocol.ICMP, IpProtocol.ICMPV6 -> handleIcmp(batch, i, client, transport);
-            default -> reject(batch, i, transport);
-        };
+        int protocol = batch.protocol(i);
+        if (protocol == IpProtocol.TCP) {
+            return handleTcp(batch, i, transport);
+        }
+        if (isIcmp(protocol) && !isEchoRequest(memory, ip, transport)) {
+            tcp.send(batch, i, i + 1); // An ICMP error refers to a segment that the TCP stack has sent.
+            return null;
+        }
+        if (protocol == IpProtocol.UDP && batch.isCut(i) && allows(memory, ip, transport)) {
+            return sendSegments(batch, i, client, transport);
+        }
+        return handleDatagram(client, memory, ip, protocol, transport, batch.length(i) - header, batch.isChecksumPartial(i));
+    }
+
+    /** Collects a fragment. The egress policy judges the whole datagram, so fragments cannot hide a port from it. */
+    private @Nullable DropReason handleFragment(GatewayClient client, Memory fragment) {
+        Memory whole = fragments.add(fragmentScope, fragment, fragment.size(), nanoClock.getAsLong());
+        if (whole == null) {
+            return null;
+        }
+        boolean isIpv4 = IpHeader.version(whole, 0) == 4;
+        int header = isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
+        int protocol = isIpv4 ? Ipv4Header.protocol(whole, 0) : Ipv6Header.nextHeader(whole, 0);
+        int bytes = whole.size() - header;
+        if (bytes < UdpHeader.LENGTH) { // An ICMP header has the same length.
+            return DropReason.TRANSPORT_TRUNCATED;
+        }
+        return isIcmp(protocol) && !isEchoRequest(whole, 0, header)
+                ? DropReason.OUTSIDE_REFUSED
+                : handleDatagram(client, whole, 0, protocol, header, bytes, false);
+    }
+
+    private static boolean isIcmp(int protocol) {
+        return protocol == IpProtocol.ICMP || protocol == IpProtocol.ICMPV6;
+    }
+
+    private static boolean isEchoRequest(Memory memory, int ip, int offset) {
+        return IcmpHeader.type(memory, offset)
+                == (IpHeader.version(memory, ip) == 4 ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST);
     }
 
     /**
@@ -84,7 +130,7 @@ final class GatewayDevice implements PacketDevice {
      */
     private @Nullable DropReason handleTcp(PacketBatch batch, int i, int offset) {
         boolean isSyn = (TcpHeader.flags(batch.memory(), offset) & TcpHeader.FLAG_SYN) != 0;
-        boolean isRejected = isSyn && !allows(batch, i, offset);
+        boolean isRejected = isSyn && !allows(batch.memory(), batch.start(i), offset);
         tcp.send(batch, i, i + 1);
         return isRejected ? DropReason.OUTSIDE_REFUSED : null;
     }
@@ -93,25 +139,43 @@ final class GatewayDevice implements PacketDevice {
      * Returns whether the egress policy allows the packet's destination address and port. TCP and UDP headers have the
      * port at the same offset.
      */
-    private boolean allows(PacketBatch batch, int i, int offset) {
-        Memory memory = batch.memory();
-        int ip = batch.start(i);
+    private boolean allows(Memory memory, int ip, int offset) {
         int port = UdpHeader.destinationPort(memory, offset);
         return policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip), port);
     }
 
-    private @Nullable DropReason handleUdp(PacketBatch batch, int i, GatewayClient client, int offset) {
-        if (!allows(batch, i, offset)) {
-            return reject(batch, i, offset);
-        }
-        Memory memory = batch.memory();
-        Flow flow = flow(memory, batch.start(i), offset);
-        if (!batch.isCut(i)) {
+    /**
+     * Forwards a UDP datagram or an echo request that the egress policy allows. Anything else is answered with ICMP
+     * "administratively prohibited", so that the application does not wait for a timeout.
+     *
+     * @param offset the offset of the transport header
+     * @param bytes the length of the packet from that offset
+     */
+    private @Nullable DropReason handleDatagram(
+            GatewayClient client, Memory memory, int ip, int protocol, int offset, int bytes, boolean isChecksumPartial) {
+        if (protocol == IpProtocol.UDP && allows(memory, ip, offset)) {
             int length = UdpHeader.datagramLength(memory, offset);
-            return isValidDatagram(batch, i, offset, length)
-                    ? send(client, flow, memory, offset + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
+            boolean isValid = length >= UdpHeader.LENGTH
+                    && length <= bytes
+                    && (isChecksumPartial || hasValidChecksum(memory, ip, offset, length));
+            return isValid
+                    ? send(client, flow(memory, ip, offset), memory, offset + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
                     : DropReason.TRANSPORT_TRUNCATED;
         }
+        IpAddress source = IpHeader.source(memory, ip);
+        IpAddress target = IpHeader.destination(memory, ip);
+        if (isIcmp(protocol) && policy.allows(target.high(), target.low())) {
+            return gateway.ping(client, source, target, memory.toArray(offset, bytes)) ? null : DropReason.DEVICE_FULL;
+        }
+        byte[] quoted = memory.toArray(offset, Math.min(Unreachable.QUOTED, bytes));
+        gateway.sendToWorkload(Unreachable.PROHIBITED.error(source, target, protocol, quoted));
+        return DropReason.OUTSIDE_REFUSED;
+    }
+
+    /** Forwards the datagrams of a GSO packet. */
+    private @Nullable DropReason sendSegments(PacketBatch batch, int i, GatewayClient client, int offset) {
+        Memory memory = batch.memory();
+        Flow flow = flow(memory, batch.start(i), offset);
         DropReason dropReason = null;
         for (int k = 0; k < batch.segments(i); k++) {
             dropReason = send(client, flow, memory, batch.body(i, k), batch.bodyLength(i, k));
@@ -129,15 +193,9 @@ final class GatewayDevice implements PacketDevice {
         return next;
     }
 
-    private static boolean isValidDatagram(PacketBatch batch, int i, int offset, int length) {
-        Memory memory = batch.memory();
-        int ip = batch.start(i);
-        if (length < UdpHeader.LENGTH || length > ip + batch.length(i) - offset) {
-            return false;
-        }
+    private static boolean hasValidChecksum(Memory memory, int ip, int offset, int length) {
         boolean hasNoChecksum = UdpHeader.checksum(memory, offset) == 0 && IpHeader.version(memory, ip) == 4;
         return hasNoChecksum
-                || batch.isChecksumPartial(i)
                 || InternetChecksum.isRight(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, length)
                         + InternetChecksum.sum(memory, offset, length));
     }
@@ -146,42 +204,6 @@ final class GatewayDevice implements PacketDevice {
         var data = new byte[bytes];
         memory.get(offset, data, 0, bytes);
         return gateway.send(client, flow, data) ? null : DropReason.DEVICE_FULL;
-    }
-
-    /**
-     * Handles an ICMP message. Echo requests are forwarded. ICMP errors refer to segments that the TCP stack has sent,
-     * so they are passed to that stack.
-     */
-    private @Nullable DropReason handleIcmp(PacketBatch batch, int i, GatewayClient client, int offset) {
-        Memory memory = batch.memory();
-        int ip = batch.start(i);
-        int type = IcmpHeader.type(memory, offset);
-        if (type != (IpHeader.version(memory, ip) == 4 ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST)) {
-            tcp.send(batch, i, i + 1);
-            return null;
-        }
-        if (!policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
-            return reject(batch, i, offset);
-        }
-        var request = new byte[ip + batch.length(i) - offset];
-        memory.get(offset, request, 0, request.length);
-        return gateway.ping(client, IpHeader.source(memory, ip), IpHeader.destination(memory, ip), request)
-                ? null
-                : DropReason.DEVICE_FULL;
-    }
-
-    /**
-     * Drops the packet and replies with ICMP "administratively prohibited", so that the application does not wait for a
-     * timeout.
-     */
-    private DropReason reject(PacketBatch batch, int i, int offset) {
-        Memory memory = batch.memory();
-        int ip = batch.start(i);
-        var quoted = new byte[Math.min(Unreachable.QUOTED, ip + batch.length(i) - offset)];
-        memory.get(offset, quoted, 0, quoted.length);
-        gateway.sendToWorkload(Unreachable.PROHIBITED.error(
-                IpHeader.source(memory, ip), IpHeader.destination(memory, ip), batch.protocol(i), quoted));
-        return DropReason.OUTSIDE_REFUSED;
     }
 
     // The remaining methods delegate to the TCP stack's device.

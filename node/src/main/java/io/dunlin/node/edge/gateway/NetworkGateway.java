@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
@@ -48,6 +49,7 @@ public final class NetworkGateway {
             HostSockets sockets,
             BufferBudget budget,
             Pings pings,
+            Reassembly fragments,
             LongSupplier nanoClock,
             RandomGenerator random) {
         this.policy = policy;
@@ -57,7 +59,7 @@ public final class NetworkGateway {
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
         this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random, budget);
-        this.device = new GatewayDevice(queue, this, policy);
+        this.device = new GatewayDevice(queue, this, policy, fragments, nanoClock);
         var _ = host.withTcp(tcp -> {
             tcp.standIn(this::onConnectionRequest);
             return true;

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
@@ -12,12 +13,13 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Holds the state shared by all of a node's egress gateways: the egress rules and the ping threads. Guarded by the
+ * Holds the state shared by all of a node's egress gateways: the egress rules, the ping threads and the fragments. Guarded by the
  * node's lock.
  */
 public final class NodeGateway {
     private final EgressPolicy policy;
     private final Pings pings;
+    private final Reassembly fragments = new Reassembly();
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
 
@@ -61,6 +63,6 @@ public final class NodeGateway {
      * @param budget the memory limit for all connections of the node
      */
     public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
-        return new NetworkGateway(network, mtu, policy, sockets, budget, pings, nanoClock, random);
+        return new NetworkGateway(network, mtu, policy, sockets, budget, pings, fragments, nanoClock, random);
     }
 }

@@ -176,6 +176,11 @@ public final class NativeSockets {
         }
 
         @Override
+        public void keepAlive(int idleSeconds, int intervalSeconds) throws IOException {
+            descriptors.setKeepAliveTiming(descriptor(), idleSeconds, intervalSeconds);
+        }
+
+        @Override
         public void reset() {
             try {
                 if (!isClosed()) {

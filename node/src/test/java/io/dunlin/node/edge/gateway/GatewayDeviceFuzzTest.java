@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.tcp.fragments.Reassembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
@@ -67,7 +68,7 @@ class GatewayDeviceFuzzTest {
         var budget = BufferBudget.ofHeap();
         var sockets = new HostSockets(() -> 0, errors);
         try (var batch = new PacketBatch(1, 65_535)) {
-            var gateway = new NetworkGateway("backend", MTU, reach, sockets, budget, NO_PINGS, () -> 0, new Random(1));
+            var gateway = new NetworkGateway("backend", MTU, reach, sockets, budget, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
             gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {

@@ -36,6 +36,8 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     private static final int SO_LINGER = 13;
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_NODELAY = 1;
+    private static final int TCP_KEEPIDLE = 4;
+    private static final int TCP_KEEPINTVL = 5;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int SHUT_WR = 1;
 
@@ -159,6 +161,12 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     /** Sets SO_SNDBUF, in bytes. */
     public void setSendBufferSize(int socket, int bytes) throws IOException {
         set(socket, SOL_SOCKET, SO_SNDBUF, bytes);
+    }
+
+    /** Sets TCP_KEEPIDLE and TCP_KEEPINTVL. A socket that has already been idle for that long sends a probe at once. */
+    public void setKeepAliveTiming(int socket, int idleSeconds, int intervalSeconds) throws IOException {
+        set(socket, IPPROTO_TCP, TCP_KEEPINTVL, intervalSeconds);
+        set(socket, IPPROTO_TCP, TCP_KEEPIDLE, idleSeconds);
     }
 
     private void set(int socket, int level, int option, int value) throws LinuxException {

@@ -1,4 +1,4 @@
-package io.dunlin.tcp.sockets;
+package io.dunlin.tcp.fragments;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As on Linux, incomplete packets are limited by a timeout and by their total size, and the oldest is evicted first.
  */
-final class Reassembly {
+public final class Reassembly {
     /** The maximum memory for fragments in bytes, equal to Linux's ipfrag_high_thresh. */
     static final int MAX_BUFFERED_BYTES = 4 << 20;
 
@@ -78,8 +78,11 @@ final class Reassembly {
         }
     }
 
+    /** Creates an empty buffer. */
+    public Reassembly() {}
+
     /** Returns whether a packet is a fragment. */
-    static boolean isFragment(Memory packet, int bytes) {
+    public static boolean isFragment(Memory packet, int bytes) {
         return Ipv4Header.checkLength(bytes) && IpHeader.version(packet, 0) == 4
                 ? Ipv4Header.isFragment(packet, 0)
                 : Ipv6Header.checkLength(bytes)
@@ -90,10 +93,10 @@ final class Reassembly {
     /**
      * Adds a copy of an IP fragment.
      *
-     * @param scope identifies the receiving socket stack, because different networks can use the same addresses
+     * @param scope identifies the receiver, because different networks can use the same addresses
      * @return the reassembled packet, or null if it is still incomplete or the fragment is invalid
      */
-    synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {
+    public synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {
         expire(nowNanos);
         boolean isIpv4 = IpHeader.version(packet, 0) == 4;
         int header = isIpv4 ? Ipv4Header.headerLength(packet, 0) : Ipv6Header.LENGTH + Ipv6Extension.LENGTH;

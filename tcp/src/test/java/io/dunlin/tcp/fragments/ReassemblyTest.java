@@ -1,4 +1,4 @@
-package io.dunlin.tcp.sockets;
+package io.dunlin.tcp.fragments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
