@@ -251,9 +251,19 @@ class ServiceCommandsTest {
         assertThat(node.ok("config inspect site")).contains("    listen 80;");
         assertThat(node.ok("config ls")).contains(" site ").doesNotContain("listen");
         assertThat(node.run("config rm site").code()).isEqualTo(2);
-        assertThat(node.run("service create --name huge -e A=" + "x".repeat(70_000) + " box")
-                        .err())
-                .contains("the request is too large: the maximum is 65536 bytes");
+    }
+
+    @Test
+    void theLargestVariablesAndLabelsAreAccepted() throws IOException {
+        String value = "x".repeat(131_069);
+        node.ok("service create --name large --replicas 0 -e A=" + value + " box");
+        node.ok("service update --env-add B=" + value + " large");
+        assertThat(node.run("service update --env-add C=xxx" + value + " large").err()).contains("131071");
+        String label = "a=" + "x".repeat(65_535);
+        node.ok("service update --label-add " + label + " large");
+        node.ok("network create --label " + label + " labeled");
+        assertThat(node.run("service create --name huge box" + (" " + value).repeat(17)).err())
+                .contains("the request is too large: the maximum is 2097152 bytes");
     }
 
     @Test

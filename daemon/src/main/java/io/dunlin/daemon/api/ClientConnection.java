@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api;
 
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,7 +48,13 @@ final class ClientConnection implements Response.Client, AutoCloseable {
             if (framing instanceof HttpFraming && LargeRequests.mayBeLarge(first.get())) {
                 admitLargeRequest();
             }
-            return Optional.of(server.withTimeout(channel, () -> framing.request(first.get(), lines)));
+            JsonNode request = server.withTimeout(channel, () -> framing.request(first.get(), lines));
+            if (lines.bufferSize() <= ControlServer.MAX_REQUEST_BYTES) {
+                close(); // A request that has turned out small must not hold a permit while it waits for the managers.
+            }
+            return Optional.of(request);
+        } catch (StreamConstraintsException e) {
+            throw new BadInput("the request exceeds a limit: " + e.getOriginalMessage(), e);
         } catch (JacksonException e) {
             throw new BadInput("not JSON: " + describe(e), e);
         } catch (LineTooLongException e) {

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,7 +20,12 @@ interface Framing {
      * The JSON mapper. It is initialized when the first client connects, which avoids loading about 250 classes at node
      * startup.
      */
-    JsonMapper JSON = JsonMapper.builder()
+    JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    // A large request may have longer values than a small one, but no more, because each takes memory.
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(ControlServer.MAX_REQUEST_BYTES)
+                            .build())
+                    .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 

@@ -1,9 +1,5 @@
 package io.dunlin.daemon.api;
 
-import io.dunlin.daemon.api.request.ConfigRequests.CreateConfig;
-import io.dunlin.daemon.api.request.SecretRequests.CreateSecret;
-import io.dunlin.swarm.StoredConfig;
-import io.dunlin.swarm.SwarmSecret;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -12,20 +8,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Admits requests beyond {@link ControlServer#MAX_REQUEST_BYTES}. Only the content of a config or secret may be that large, and only a
+ * Admits requests beyond {@link ControlServer#MAX_REQUEST_BYTES}. Only one that creates or updates an object may be that large, and only a
  * few such requests are in memory at a time. Thread-safe.
  */
 final class LargeRequests {
-    /** Room for the largest config or secret in Base64, and for the request's other fields. */
-    static final int MAX_BYTES = Math.ceilDiv(Math.max(StoredConfig.MAX_BYTES, SwarmSecret.MAX_BYTES), 3) * 4
-            + ControlServer.MAX_REQUEST_BYTES;
+    /** The same as for the Engine API. It holds the largest config in Base64, or 15 variables of the largest size. */
+    static final int MAX_BYTES = 2 << 20;
 
     /** The number of leading characters that {@link #mayBeLarge} needs. */
     static final int PREFIX_LENGTH = 64;
 
     private static final int MAX_CONCURRENT = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final String NAMES = "(?:" + CreateConfig.NAME + "|" + CreateSecret.NAME + ")";
+    private static final String NAMES = "(?:create|update)-[a-z]+";
     private static final Pattern START =
             Pattern.compile("POST /v1/" + NAMES + "[ ?]|\\s*\\{\\s*\"ask\"\\s*:\\s*\"" + NAMES + "\"");
 
@@ -40,7 +35,7 @@ final class LargeRequests {
     void acquire() throws IOException {
         try {
             if (!permits.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IOException(MAX_CONCURRENT + " other configs or secrets are still being created: try again");
+                throw new IOException(MAX_CONCURRENT + " other large requests are still in progress: try again");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -194,4 +194,10 @@ class ControlLoadTest {
                 .startsWith("HTTP/1.1 400")
                 .contains("the request is too large");
     }
+
+    @Test
+    void aLargeRequestMayNotConsistOfTinyValues() throws IOException {
+        assertThat(answer(send("{\"ask\":\"create-service\",\"x\":[" + "{},".repeat(40_000) + "{}]}\n")))
+                .contains("the request exceeds a limit", "65536");
+    }
 }

@@ -60,6 +60,11 @@ public final class LineChannel implements AutoCloseable {
         return maxLineLength;
     }
 
+    /** Returns the size to which the receive buffer has grown, in bytes. */
+    public int bufferSize() {
+        return received.capacity();
+    }
+
     /** Allows longer lines. A read that has failed with {@link LineTooLongException} can then be repeated. */
     public void raiseLimit(int bytes) {
         maxLineLength = Math.max(maxLineLength, bytes);

@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import java.util.regex.Matcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.regex.Pattern;
  */
 final class ProgramScript {
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+
+    /** A variable reaches env(1) in parts, because the longest one that Linux accepts leaves no room for a prefix. */
+    private static final Pattern PART = Pattern.compile(".{1,30000}", Pattern.DOTALL);
 
     private ProgramScript() {}
 
@@ -51,13 +55,16 @@ final class ProgramScript {
         var references = new StringBuilder("--");
         int count = 0;
         for (Map.Entry<String, String> variable : environment.entrySet()) {
-            String assignment = quoted(variable.getKey() + "=" + variable.getValue());
+            String assignment = variable.getKey() + "=" + variable.getValue();
             if (env.isPresent()) {
-                String carrier = "DUNLIN_" + count++;
-                script.append("export " + carrier + "=" + assignment + "\n");
-                references.append(" ${" + carrier + "}");
+                references.append(' ');
+                for (Matcher part = PART.matcher(assignment); part.find(); ) {
+                    String carrier = "DUNLIN_" + count++;
+                    script.append("export " + carrier + "=" + quoted(part.group()) + "\n");
+                    references.append("${" + carrier + "}");
+                }
             } else if (SHELL_NAME.matcher(variable.getKey()).matches()) {
-                script.append("export " + assignment + "\n");
+                script.append("export " + quoted(assignment) + "\n");
             } else {
                 script.append(
                         "echo " + quoted("variable " + variable.getKey() + " was not set: this name requires GNU env")
