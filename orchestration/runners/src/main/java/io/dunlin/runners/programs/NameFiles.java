@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import java.util.stream.Stream;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.runners.programs.ProgramSandbox.Mount;
 import io.dunlin.swarm.TaskOption;
@@ -21,6 +22,9 @@ import java.util.List;
 record NameFiles(TaskSpec spec, TaskFiles files) {
     private static final String HOSTS = "/etc/hosts";
     private static final String RESOLVER = "/etc/resolv.conf";
+
+    /** The files that the node may write for a network namespace, and that {@code ip netns exec} mounts in /etc. */
+    private static final List<String> NAMESPACE_FILES = List.of("resolv.conf", "nsswitch.conf");
 
     /** A host name alone does not need an entry, so it also works on a host without the file. */
     private boolean hasHosts() {
@@ -45,23 +49,46 @@ record NameFiles(TaskSpec spec, TaskFiles files) {
     }
 
     /**
+     * Returns the mounts that a running task must keep: its own, and those of its network namespace. The node deletes
+     * the latter files when it stops, so a task that has outlived it gets the copies that {@link #write} has made.
+     */
+    List<Mount> allMounts(Path namespaceFiles) {
+        var mounts = new ArrayList<>(mounts());
+        for (String name : NAMESPACE_FILES) {
+            String target = "/etc/" + name;
+            if (mounts.stream().noneMatch(mount -> mount.target().equals(target))) {
+                Stream.of(namespaceFiles.resolve(name), files.directory().resolve(name))
+                        .filter(Files::exists)
+                        .findFirst()
+                        .ifPresent(source -> mounts.add(new Mount(source, target)));
+            }
+        }
+        return mounts;
+    }
+
+    /**
      * Writes the files.
      *
      * @param endpoint the task's endpoint in its first network
-     * @param namespaceResolver the resolv.conf that the node has written for the task's namespace, if it has
+     * @param namespaceFiles the directory of the files that the node has written for the task's namespace, if it has
      */
-    void write(EndpointSpec endpoint, List<IpAddress> nameservers, Path namespaceResolver) throws IOException {
+    void write(EndpointSpec endpoint, List<IpAddress> nameservers, Path namespaceFiles) throws IOException {
         for (Mount mount : mounts()) {
             if (!Files.exists(Path.of(mount.target()))) {
                 throw new IOException("this host has no " + mount.target()
                         + " over which to mount the task's own: create the file, which may be empty");
             }
         }
+        for (String name : NAMESPACE_FILES) {
+            if (Files.exists(namespaceFiles.resolve(name))) {
+                write(files.directory().resolve(name), lines(namespaceFiles.resolve(name)));
+            }
+        }
         if (hasHosts()) {
             write(files.hosts(), hosts(endpoint));
         }
         if (hasResolver()) {
-            write(files.resolver(), resolver(nameservers, lines(namespaceResolver)));
+            write(files.resolver(), resolver(nameservers, lines(namespaceFiles.resolve("resolv.conf"))));
         }
     }
 

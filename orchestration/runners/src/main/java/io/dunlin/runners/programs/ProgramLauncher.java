@@ -183,12 +183,8 @@ record ProgramLauncher(
             throws IOException {
         byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
         List<String> commandLine = inSession();
-        commandLine.addAll(shell(PIN_PROCESS, Long.toString(leader.pid()), Long.toString(leader.startTicks())));
-        commandLine.addAll(List.of(HostCommand.require("nsenter"), "--net=ns/net", "--mount=ns/mnt"));
+        commandLine.addAll(enter(leader, hasPidNamespace));
         sandbox.hostname().ifPresent(_ -> commandLine.add("--uts=ns/uts"));
-        if (hasPidNamespace) {
-            commandLine.add("--pid=ns/pid_for_children");
-        }
         commandLine.add("--");
         commandLine.addAll(asUser(command, directory));
         ProcessBuilder builder = HostCommand.builder(commandLine).redirectErrorStream(true);
@@ -196,6 +192,24 @@ record ProgramLauncher(
         Process process = builder.start();
         sendLater(script, process);
         return process;
+    }
+
+    /** Adds a read-only bind mount to a running task, whose session leader must have entered the task's namespaces. */
+    static void mount(ProcessIdentity leader, boolean hasPidNamespace, ProgramSandbox.Mount mount) throws IOException {
+        List<String> commandLine = enter(leader, hasPidNamespace);
+        commandLine.addAll(List.of("--", HostCommand.require("mount"), "-n", "--bind", "-o", "ro"));
+        commandLine.addAll(List.of(mount.source().toString(), mount.target()));
+        HostCommand.run(commandLine.toArray(String[]::new));
+    }
+
+    /** Returns the start of an nsenter(1) command that joins a running task's namespaces. */
+    private static List<String> enter(ProcessIdentity leader, boolean hasPidNamespace) throws IOException {
+        List<String> commandLine = shell(PIN_PROCESS, Long.toString(leader.pid()), Long.toString(leader.startTicks()));
+        commandLine.addAll(List.of(HostCommand.require("nsenter"), "--net=ns/net", "--mount=ns/mnt"));
+        if (hasPidNamespace) {
+            commandLine.add("--pid=ns/pid_for_children");
+        }
+        return commandLine;
     }
 
     /**

@@ -139,6 +139,9 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
+        var names = new NameFiles(task.spec(), files(task.id()));
+        Path namespaceFiles = NAMESPACE_FILES.resolve(NAMESPACE + task.id());
+        MountKeeper.start(task.name(), leader, () -> names.allMounts(namespaceFiles));
         return new ProgramTask(
                 leader,
                 endpoints,
@@ -166,7 +169,7 @@ public record Programs(Path directory) implements TaskRunner {
                 .write(
                         endpoints.endpoints().getFirst().spec(),
                         WorkloadEndpoints.nameservers(task.networks()),
-                        NAMESPACE_FILES.resolve(launcher.namespace()).resolve("resolv.conf"));
+                        NAMESPACE_FILES.resolve(launcher.namespace()));
         OutputBudget.DEFAULT.enforce(directory);
         Process process = launcher.start(spec.command(), environment(task, launcher), workingDirectory(task));
         return SessionLeader.of(process, launcher.files());

@@ -1,5 +1,10 @@
 package io.dunlin.runners.programs;
 
+import org.junit.jupiter.api.Timeout;
+import java.io.File;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -191,5 +196,33 @@ class ProgramLauncherNamespaceTest {
         Path version2 = groups.getFirst().resolveSibling("memory.max");
         Path limit = Files.exists(version2) ? version2 : version2.resolveSibling("memory.limit_in_bytes");
         assertThat(run(Map.of(), ROOT, "/bin/cat", limit.toString())).isEqualTo((64L << 20) + "\n");
+    }
+
+    @Test
+    void theLongestVariableReachesTheProgram() throws Exception {
+        assertThat(run(Map.of("A", "x y".repeat(43_689) + "zz"), directory, "/bin/sh", "-c", "echo ${#A}"))
+                .isEqualTo("131069\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Timeout(25) // The periodic check must not be what restores the mount.
+    void aMountReturnsWheneverTheHostReplacesTheFile(boolean isLink) throws Exception {
+        Path hostFile = Files.writeString(Files.createDirectory(directory.resolve("run")).resolve("stub"), "host");
+        Path target = isLink ? Files.createSymbolicLink(directory.resolve("link"), hostFile) : hostFile;
+        var mounts = List.of(new ProgramSandbox.Mount(Files.writeString(files.resolver(), "own"), target.toString()));
+        var sandbox = new ProgramSandbox(mounts, Optional.empty(), List.of());
+        Process process = new ProgramLauncher(id, files, id, groups, sandbox, Optional.of(HostUser.find("nobody")))
+                .start(List.of("/bin/sleep", "600"), Map.of(), directory);
+        SessionLeader leader = SessionLeader.of(process, files);
+        MountKeeper.start(id, leader, () -> mounts);
+        var _ = leader.awaitNamespaces(Duration.ofSeconds(30));
+        File seen = new File("/proc/" + leader.pid() + "/root" + hostFile);
+
+        for (int i = 0; i < 3; i++) {
+            Files.move(Files.writeString(directory.resolve("new"), "host"), hostFile, StandardCopyOption.ATOMIC_MOVE);
+            Await.await(() -> "the task sees the host's file", () -> seen.length() == "own".length());
+            assertThat(hostFile).hasContent("host");
+        }
     }
 }
