@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * backups. The Engine API changes the membership through this class too.
  */
 public record SwarmHandler(SwarmHost host) {
+    /** Short, because each step of a rolling update in a nearly full subnet waits for the addresses of the old tasks. */
+    private static final Duration QUARANTINE = Duration.ofSeconds(10);
+
     SwarmReply status() {
         return reply(null);
     }
@@ -54,7 +57,7 @@ public record SwarmHandler(SwarmHost host) {
                     : PoolRanges.of(request.pools(), request.maskLength());
             host.init(
                     resolve(request.addresses()),
-                    pools,
+                    pools.quarantine(QUARANTINE),
                     Objects.requireNonNullElse(request.addresses().dataPathPort(), NodeConfig.VXLAN_PORT));
         }
         return reply(host.credentials().joinToken(SwarmRole.WORKER));

@@ -284,7 +284,10 @@ final class ManagedAddresses implements AddressAuthority {
             throw new IOException("endpoint \"" + endpoint.name() + "\" has no address: " + e.getMessage(), e);
         }
         if (outcome instanceof Outcome.Rejected refused) {
-            throw new IllegalStateException(refused.message());
+            throw new IllegalStateException(
+                    refused.reason() == Outcome.Reason.EXHAUSTED
+                            ? AddressShortage.describe(refused.message())
+                            : refused.message());
         }
     }
 

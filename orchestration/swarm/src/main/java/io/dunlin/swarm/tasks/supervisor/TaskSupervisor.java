@@ -1,5 +1,7 @@
 package io.dunlin.swarm.tasks.supervisor;
 
+import java.util.OptionalLong;
+import io.dunlin.swarm.overlay.AddressShortage;
 import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskDetails.Health;
@@ -46,6 +48,9 @@ public final class TaskSupervisor {
     /** How long after the node's start a failure to adopt a task is blamed on the node rather than on the task. */
     private static final Duration ADOPTION_GRACE = Duration.ofMinutes(1);
 
+    /** How long a new task waits for an address. It exceeds the longest default quarantine of its predecessor's. */
+    private static final Duration ADDRESS_GRACE = Duration.ofSeconds(75);
+
     /** How long a shutdown waits for the managers to record a task's result. */
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -77,6 +82,7 @@ public final class TaskSupervisor {
     private boolean isComplete;
     private boolean hasStarted;
     private int postponements;
+    private OptionalLong shortageSince = OptionalLong.empty();
 
     /** Why the last run has ended, unless it was stopped. It stays with the task in the service's history. */
     private String lastResult = "";
@@ -302,6 +308,7 @@ public final class TaskSupervisor {
         }
         hasStarted = true;
         lastResult = "";
+        shortageSince = OptionalLong.empty();
         try {
             return new TaskRun(context, task.get(), isAdopted, crashes.describe()).watch();
         } catch (RuntimeException e) {
@@ -321,7 +328,8 @@ public final class TaskSupervisor {
 
     /**
      * Decides whether a failure to adopt or start the task counts against it. It does not while the runner or the
-     * managers are unavailable, because an outage would otherwise use up the restart attempts of every task.
+     * managers are unavailable, because an outage would otherwise use up the restart attempts of every task. Nor does
+     * it while the task waits for an address, because the quarantine would otherwise pause a rolling update.
      */
     private RunResult classify(String error) throws InterruptedException {
         wakeup.requireOpen();
@@ -331,6 +339,13 @@ public final class TaskSupervisor {
         Optional<String> outage = runner.waitsFor();
         if (outage.isPresent()) {
             return new RunResult.Postponed(outage.get());
+        }
+        if (AddressShortage.isCauseOf(error)) {
+            long since = shortageSince.orElse(environment.now());
+            shortageSince = OptionalLong.of(since);
+            if (environment.now() - since < ADDRESS_GRACE.toNanos()) {
+                return new RunResult.Postponed(error);
+            }
         }
         boolean isEarly = environment.now() - createdAt < ADOPTION_GRACE.toNanos();
         return !reports.areManagersAvailable() || !hasStarted && isEarly

@@ -69,6 +69,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile Probe probe = _ -> new ProbeResult(true, "");
     volatile boolean isEngineUp = true;
     volatile boolean canStart = true;
+    volatile String startError = "no such image";
     volatile boolean canAdopt = true;
     volatile Runnable onEnd = () -> {};
     volatile Readiness readiness = Readiness.UNHEALTHY;
@@ -156,7 +157,7 @@ final class ScriptedNode implements AutoCloseable {
         public RunningTask start(TaskOrder task) throws IOException {
             requireEngine();
             if (!canStart) {
-                throw new IOException("no such image");
+                throw new IOException(startError);
             }
             logs.add(task.id());
             runs.add(new Run());

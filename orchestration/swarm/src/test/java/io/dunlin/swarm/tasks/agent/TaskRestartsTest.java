@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
+import io.dunlin.swarm.overlay.AddressShortage;
 import static io.dunlin.swarm.tasks.agent.ScriptedNode.PROGRAM;
 import static io.dunlin.swarm.tasks.agent.ScriptedNode.TASK;
 import static java.time.Duration.ofSeconds;
@@ -359,5 +360,17 @@ class TaskRestartsTest {
         node.restart();
         node.leaveSwarm();
         assertThat(node.hasLeft).isTrue();
+    }
+
+    @Test
+    void aTaskWaitsOutTheQuarantineOfAnAddressButFailsInASubnetThatStaysFull() {
+        node.canStart = false;
+        node.startError = "the engine says: " + AddressShortage.describe("10.9.0.0/28 is exhausted");
+        node.assign(LIMITED);
+        node.advance(70);
+        assertThat(node.status()).startsWith("STARTING").contains("is exhausted");
+        assertThat(node.task().details().failures()).isZero();
+        node.advance(30);
+        assertThat(node.task().details().failures()).isPositive();
     }
 }
