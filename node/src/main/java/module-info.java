@@ -24,6 +24,7 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.reconcile to
             io.dunlin.daemon,

@@ -1,11 +1,12 @@
 package io.dunlin.cli;
 
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +19,10 @@ import java.util.Map;
  *
  * @param nodes the data path address of each known node, by node name
  * @param mtu the MTU of this node's data path interface, or 0 if it is unknown
+ * @param routes the routes of this host, each with the name of its interface
  */
-record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
-    static UnderlayWarnings of(StatusReply status) throws SocketException {
+record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, Map<Cidr, String> routes) {
+    static UnderlayWarnings of(StatusReply status) throws IOException {
         var nodes = new LinkedHashMap<String, IpAddress>();
         IpAddress own = address(status.dataPath());
         nodes.put(status.node(), own);
@@ -28,7 +30,7 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
                 .filter(peer -> !peer.dataPath().isEmpty()) // An outbound-only node has no address.
                 .forEach(peer -> nodes.put(peer.name(), address(peer.dataPath())));
         NetworkInterface device = NetworkInterface.getByInetAddress(own.toInetAddress());
-        return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU());
+        return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU(), HostRoutes.list());
     }
 
     /** Parses the address from a status string such as {@code 192.0.2.1 port 4789}. */
@@ -42,11 +44,10 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
             nodes.entrySet().stream()
                     .filter(node -> Cidr.parse(subnet).contains(node.getValue()))
                     .findFirst()
-                    .ifPresent(
-                            node -> warnings.add(
-                                    "warning: subnet " + subnet + " overlaps the underlay (node "
-                                            + node.getKey() + " has " + node.getValue()
-                                            + "): workloads in this network cannot reach underlay hosts in that range. Choose another --subnet"));
+                    .map(node -> "subnet " + subnet + " overlaps the underlay (node " + node.getKey() + " has " + node.getValue() + ")")
+                    .or(() -> HostRoutes.overlap(Cidr.parse(subnet), routes))
+                    .ifPresent(overlap -> warnings.add("warning: " + overlap
+                            + ": workloads in this network cannot reach underlay hosts in that range. Choose another --subnet"));
         }
         if (network.swarm() != null && mtu != 0 && network.mtu() > mtu) {
             warnings.add("warning: the network needs an underlay MTU of " + network.mtu() + ", and this host's is "

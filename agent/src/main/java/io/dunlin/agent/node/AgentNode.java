@@ -32,7 +32,7 @@ import io.dunlin.overlay.input.JoinTokenText;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
-import io.dunlin.overlay.seeds.HostRoutes;
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -215,15 +215,11 @@ public final class AgentNode {
     }
 
     private static void warnOfHiddenRoutes(NetworkSpec network) throws IOException {
-        for (Map.Entry<Cidr, String> route : HostRoutes.list().entrySet()) {
-            for (Cidr subnet : network.subnets()) {
-                // A daemon on this host may have a TUN device in the same network, which hides nothing.
-                if (subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin")) {
-                    Console.warn("subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on "
-                            + route.getValue()
-                            + ", so this JVM cannot reach those hosts: create the network with another subnet");
-                }
-            }
+        Map<Cidr, String> routes = HostRoutes.list();
+        for (Cidr subnet : network.subnets()) {
+            HostRoutes.overlap(subnet, routes)
+                    .ifPresent(overlap -> Console.warn(
+                            overlap + ", so this JVM cannot reach those hosts: create the network with another subnet"));
         }
     }
 

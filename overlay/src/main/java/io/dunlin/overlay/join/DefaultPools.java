@@ -5,7 +5,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.node.PoolsConfig;
-import io.dunlin.overlay.seeds.HostRoutes;
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -1,5 +1,8 @@
 package io.dunlin.cluster.manager;
 
+import java.util.Map;
+import java.io.IOException;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.cluster.rpc.Tunnels;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -19,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param pause the sleep function
  * @param tunnels the ways to a manager besides its own port
  * @param hostnames the source of the host names that a manager grants to tasks
+ * @param routes the destinations that an overlay subnet should not hide
  */
 public record Host(
         Clock clock,
@@ -26,17 +30,28 @@ public record Host(
         Sleeper pause,
         SecureRandom random,
         Tunnels tunnels,
-        TaskHostnames hostnames) {
+        TaskHostnames hostnames,
+        Routes routes) {
     public Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
-        this(clock, nanoClock, pause, random, Tunnels.NONE, TaskHostnames.NONE);
+        this(clock, nanoClock, pause, random, Tunnels.NONE, TaskHostnames.NONE, Map::of);
     }
 
     public Host tunnels(Tunnels other) {
-        return new Host(clock, nanoClock, pause, random, other, hostnames);
+        return new Host(clock, nanoClock, pause, random, other, hostnames, routes);
     }
 
     public Host hostnames(TaskHostnames other) {
-        return new Host(clock, nanoClock, pause, random, tunnels, other);
+        return new Host(clock, nanoClock, pause, random, tunnels, other, routes);
+    }
+
+    public Host routes(Routes other) {
+        return new Host(clock, nanoClock, pause, random, tunnels, hostnames, other);
+    }
+
+    @FunctionalInterface
+    public interface Routes {
+        /** Returns the destinations of the host's specific routes, each with the name of its interface. */
+        Map<Subnet, String> list() throws IOException;
     }
 
     @FunctionalInterface

@@ -1,5 +1,12 @@
 package io.dunlin.cluster.state;
 
+import java.util.stream.Stream;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.ipam.Family;
+import io.dunlin.ipam.MalformedStateException;
+import io.dunlin.ipam.Command.RequestSubnet;
+import io.dunlin.ipam.Requester;
+import io.dunlin.ipam.Result;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.PlanTasks;
@@ -151,6 +158,19 @@ public final class ClusterState {
     /** Returns the configuration of the address pools from which network subnets are allocated. */
     public IpamConfig poolConfig() {
         return data.pools.config();
+    }
+
+    /** Returns the free subnets in the order in which the pools would allocate them, without changing this state. */
+    public Stream<Subnet> nextSubnets(Family family) {
+        IpamState copy;
+        try {
+            copy = IpamState.read(data.pools.toBytes(), UsageListener.NONE);
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("the address pools cannot be copied", e);
+        }
+        var request = new RequestSubnet(Requester.ANONYMOUS, family, data.nowMillis);
+        return Stream.iterate(copy.apply(request), Result.Granted.class::isInstance, _ -> copy.apply(request))
+                .map(Result::orElseThrow);
     }
 
     public List<Usage> usage() {

@@ -33,6 +33,7 @@ public final class SwarmAgent implements AutoCloseable {
     private final ClusterMember membership;
     private final ManagedSwarm swarm;
     private final NetworkAgent networks;
+    private final SubnetWarnings subnetWarnings;
     private final TaskAgent tasks;
     private final Orchestrator orchestrator;
 
@@ -71,6 +72,10 @@ public final class SwarmAgent implements AutoCloseable {
             ClusterMember membership, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
         this.membership = membership;
         this.networks = new NetworkAgent(membership, reconciler, settings.publishesPorts(), settings.log());
+        this.subnetWarnings = new SubnetWarnings(host.routes(), settings.log());
+        if (!settings.runners().isEmpty()) {
+            membership.addListener(subnetWarnings);
+        }
         this.tasks = new TaskAgent(
                 membership,
                 host,
@@ -163,5 +168,6 @@ public final class SwarmAgent implements AutoCloseable {
         orchestrator.close();
         tasks.close();
         networks.close();
+        membership.removeListener(subnetWarnings);
     }
 }

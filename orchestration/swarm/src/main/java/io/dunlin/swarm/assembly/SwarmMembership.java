@@ -112,7 +112,7 @@ public final class SwarmMembership implements Closeable {
 
     SwarmMembership(Settings settings, Opener opener) throws IOException {
         this.settings = settings;
-        Host system = SystemHost.get();
+        Host system = SystemHost.get().routes(SystemHost::routes);
         this.host = system.tunnels(new LinkTunnels(LinkSetup.of(settings.links()), system));
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());

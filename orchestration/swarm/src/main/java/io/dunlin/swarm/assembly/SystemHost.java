@@ -1,5 +1,11 @@
 package io.dunlin.swarm.assembly;
 
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.io.IOException;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.node.platform.HostRoutes;
+import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.swarm.tasks.GrantedHostnames;
 import java.security.SecureRandom;
@@ -15,5 +21,12 @@ public final class SystemHost {
 
     public static Host get() {
         return Host.of(CLOCK.get(), ENTROPY.get()).hostnames(new GrantedHostnames());
+    }
+
+    /** Lists this host's routes. They are no part of {@link #get}, because a swarm in memory has no host. */
+    static Map<Subnet, String> routes() throws IOException {
+        var routes = new LinkedHashMap<Subnet, String>();
+        HostRoutes.list().forEach((route, device) -> routes.put(IpamAddresses.subnet(route), device));
+        return routes;
     }
 }

@@ -1,5 +1,6 @@
-package io.dunlin.overlay.seeds;
+package io.dunlin.node.platform;
 
+import java.util.Optional;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Lists the destinations that the host has specific routes to. An overlay subnet would hide them from the JVM. */
+/** Lists the destinations that the host has specific routes to. An overlay subnet would hide them from its endpoints. */
 public final class HostRoutes {
     private static final Path IPV4_ROUTES = Path.of("/proc/net/route");
 
@@ -50,6 +51,15 @@ public final class HostRoutes {
             }
         }
         return routes;
+    }
+
+    /** Describes the first of the {@linkplain #list listed} routes that a subnet overlaps, if there is one. */
+    public static Optional<String> overlap(Cidr subnet, Map<Cidr, String> routes) {
+        return routes.entrySet().stream()
+                // A daemon on this host may have a TUN device in the same network, which hides nothing.
+                .filter(route -> subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin"))
+                .findFirst()
+                .map(route -> "subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on " + route.getValue());
     }
 
     /** The kernel prints an address as a hexadecimal number in the machine's byte order. */

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.manage;
+
+import org.jspecify.annotations.NullMarked;
