@@ -11,7 +11,7 @@ public interface Outlet {
     /**
      * Returns the maximum number of segments that the output device currently accepts in one GSO packet. If the result
      * is 0, the stack defers sending data until {@link TcpStack#resume} is called. Packets without payload are always
-     * accepted.
+     * accepted. A few single segments may also precede a RST, and the device may drop those.
      */
     int segments();
 

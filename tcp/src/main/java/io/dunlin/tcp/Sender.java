@@ -14,6 +14,9 @@ import io.dunlin.vxlan.wire.TcpHeader;
  * </ol>
  */
 final class Sender {
+    /** Few, because these segments bypass the backpressure of the output device. */
+    private static final int MAX_FLUSHED_SEGMENTS = 4;
+
     /** The consecutive timeouts that a connection survives. They take about 15 minutes, as with Linux's tcp_retries2. */
     private static final int MAX_RETRIES = 15;
 
@@ -157,7 +160,7 @@ final class Sender {
         isAwaitingOutlet = false;
         boolean hasSent = false;
         try {
-            while (sendOne(nowNanos)) {
+            while (sendOne(0, nowNanos)) {
                 lastSent = nowNanos;
                 hasSent = true;
             }
@@ -166,7 +169,18 @@ final class Sender {
         }
     }
 
-    private boolean sendOne(long nowNanos) {
+    /**
+     * Sends a short message that waits only for the output device, because a RST is about to discard it. A kernel would
+     * have sent it when it was written, and it often tells the peer the reason for the RST.
+     */
+    void flushLastMessage(long nowNanos) {
+        boolean hasMore = isAwaitingOutlet && unsent() <= MAX_FLUSHED_SEGMENTS * size.bytes();
+        for (int i = 0; i < MAX_FLUSHED_SEGMENTS && hasMore && unsent() > 0; i++) {
+            hasMore = sendOne(1, nowNanos);
+        }
+    }
+
+    private boolean sendOne(int minSegments, long nowNanos) {
         int lost = scoreboard.firstLost();
         int bytes = lost >= 0 ? scoreboard.end(lost) - scoreboard.start(lost) : nextBytes(1);
         boolean isFin = bytes == 0 && isFinQueued && !isFinSent && unsent() == 0 && usableWindow() >= 0;
@@ -178,7 +192,7 @@ final class Sender {
             cubic.onWindowFull(recovery.inFlight(), next);
             return false;
         }
-        int segments = output.segments();
+        int segments = Math.max(minSegments, output.segments());
         if (segments == 0) {
             isAwaitingOutlet = true;
             return false;

@@ -334,6 +334,11 @@ public final class TcpConnection {
     /** Aborts the connection: sends a RST to the peer and discards unread data. */
     public void abort() {
         if (!lifecycle.is(TcpState.CLOSED) && !lifecycle.is(TcpState.TIME_WAIT) && !lifecycle.is(TcpState.SYN_SENT)) {
+            try {
+                sender.flushLastMessage(stack.now());
+            } catch (OutOfMemoryError _) {
+                // An abort may discard data, but must free the connection.
+            }
             output.sendReset(sender.sequenceWithoutData());
         }
         if (receiver.available() > 0) {

@@ -1,5 +1,10 @@
 package io.dunlin.node.network;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.node.network.endpoints.InheritedConnections;
+import io.dunlin.node.state.services.KernelSocket;
+import io.dunlin.node.background.RestartingLoop;
+import java.util.function.Consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
@@ -175,10 +180,40 @@ public final class LocalEndpoints {
             if (request.outlivesNode()) {
                 multicast.persist(network, endpoint, options, device);
             }
-            return register(request, device, multicast.addRoutes(network, endpoint, options));
+            InheritedConnections inherited = inheritedConnections(request, device);
+            Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
+            if (!inherited.isEmpty()) {
+                Consumer<byte[]> toWorkload = packet -> devices.inject(device, network.vni().value(), packet);
+                BlockingThreads.builder()
+                        .name("dunlin-inherited-connections-" + endpoint.name())
+                        .start(RestartingLoop.of(() -> inherited.probe(attached::staysAttachedFor, this::isTranslated, toWorkload)));
+            }
+            return attached;
         } catch (IOException | RuntimeException e) {
             devices.release(device);
             throw e;
+        }
+    }
+
+    private InheritedConnections inheritedConnections(EndpointRequest request, PacketDevice device) {
+        EndpointSpec endpoint = request.spec();
+        List<KernelSocket> found = List.of();
+        // A loose device is for a container that has not started yet.
+        if (!(device instanceof MemoryDevice) && request.options().looseDevice().isEmpty()) {
+            try {
+                found = env.platform().callInNamespace(endpoint.place(), () -> KernelSocket.read(
+                        "tcp", socket -> socket.state() == KernelSocket.LISTEN || endpoint.addresses().contains(socket.address())));
+            } catch (IOException e) {
+                env.errors().record("cannot list the connections of a new endpoint", e);
+            }
+        }
+        return new InheritedConnections(found, endpoint.addresses());
+    }
+
+    private boolean isTranslated(IpAddress peer) {
+        synchronized (lock) {
+            return network.spec().subnetOf(peer).isEmpty()
+                    || services.all(network.vni()).stream().anyMatch(each -> each.spec().vips().contains(peer));
         }
     }
 
@@ -308,7 +343,7 @@ public final class LocalEndpoints {
 
     /** Drains the endpoint's sockets, and then detaches it. Idempotent. */
     public void close(Attachment endpoint) throws IOException {
-        endpoint.stopRestoringRoutes();
+        endpoint.stopBackgroundWork();
         sockets.shutDown(List.of(endpoint));
         detach(endpoint);
     }

@@ -425,3 +425,4 @@ public final class SocketHost implements AutoCloseable {
         return isDetached;
     }
 }
+

@@ -220,7 +220,12 @@ public final class SocketRelay {
                 socket.shutdownOutput();
                 return false;
             }
-            delivered = socket.write(buffer, bytes);
+            try {
+                delivered = socket.write(buffer, bytes);
+            } catch (IOException e) {
+                relayLastMessage(connection, buffer);
+                throw e;
+            }
             resizeSendBuffer(delivered);
             isSocketFull = delivered < bytes;
             writeLimit = isSocketFull
@@ -231,6 +236,14 @@ public final class SocketRelay {
             }
         }
         return true;
+    }
+
+    /** Relays what the socket's peer has sent before its RST, such as a server's reason for rejecting an upload. */
+    private void relayLastMessage(TcpConnection connection, byte[] buffer) throws IOException {
+        int bytes = isSocketEof ? 0 : socket.read(buffer, Math.min(space(connection), buffer.length));
+        if (bytes > 0) {
+            var _ = write(connection, buffer, bytes);
+        }
     }
 
     private void resizeSendBuffer(int sent) throws IOException {

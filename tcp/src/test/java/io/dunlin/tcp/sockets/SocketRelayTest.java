@@ -203,4 +203,21 @@ class SocketRelayTest {
         service.close();
         await(() -> host.withTcp(_ -> connection.state() == TcpState.CLOSED));
     }
+
+    @Test
+    void theLastMessageOfAProgramThatRejectsAnUploadPrecedesTheReset() throws IOException {
+        service.getOutputStream().write(1);
+        await(() -> host.withTcp(_ -> connection.available() > 0));
+        program.write(ByteBuffer.wrap(new byte[] {7}));
+        program.close();
+
+        var _ = host.withTcp(_ -> { // The lock keeps the device from fetching the message before the abort.
+            assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
+            connection.abort();
+            return true;
+        });
+
+        assertThat(service.getInputStream().read()).isEqualTo(7);
+        assertThatThrownBy(() -> service.getInputStream().read()).isInstanceOf(IOException.class);
+    }
 }

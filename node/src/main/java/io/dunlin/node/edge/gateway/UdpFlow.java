@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import java.net.SocketAddress;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
@@ -122,10 +123,27 @@ final class UdpFlow implements EventLoop.Handler {
 
     private void send(byte[] data) throws IOException {
         lastUsed = sockets.now();
+        if (data.length == 0) {
+            sendEmpty();
+            return;
+        }
         try {
             var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
             sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
+        }
+    }
+
+    /** A connected channel sends nothing for an empty buffer. It keeps its port while it is disconnected. */
+    private void sendEmpty() throws IOException {
+        ready(); // Connecting discards the datagrams that have arrived, including those of other senders.
+        SocketAddress target = channel.getRemoteAddress();
+        try {
+            var _ = channel.disconnect().send(ByteBuffer.allocate(0), target);
+            var _ = channel.connect(target);
+        } catch (IOException e) {
+            end();
+            throw e;
         }
     }
 

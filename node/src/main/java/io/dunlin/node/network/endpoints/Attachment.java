@@ -1,5 +1,8 @@
 package io.dunlin.node.network.endpoints;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -38,6 +41,7 @@ public final class Attachment {
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
     private final FacadeSlot facade = new FacadeSlot();
+    private final CountDownLatch detaching = new CountDownLatch(1);
 
     /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
     private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
@@ -147,13 +151,20 @@ public final class Attachment {
         }
     }
 
-    public void stopRestoringRoutes() {
+    /** Waits for the given time. Returns false as soon as the endpoint is being detached. */
+    public boolean staysAttachedFor(Duration time) throws InterruptedException {
+        return !detaching.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Ends the background work in the workload's namespace. */
+    public void stopBackgroundWork() {
+        detaching.countDown();
         routes.ifPresent(RouteMonitor::close);
     }
 
     /** Reverts the changes to the workload's namespace that do not disappear with the device. */
     public void cleanUp() {
-        stopRestoringRoutes();
+        stopBackgroundWork();
         if ((spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice)) {
             platform.removeReplyRoutes(spec);
         }

@@ -1,5 +1,8 @@
 package io.dunlin.node.packet.workers;
 
+import io.dunlin.vxlan.IpCheck;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
@@ -238,6 +241,16 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     /** Delivers an IGMP or MLD query to an endpoint. Does not block. */
     public void deliver(GroupMember member, byte[] query) {
         worker.post(() -> Objects.requireNonNull(multicast).deliver(member, query));
+    }
+
+    /** Delivers an IP packet of this node's own to a local endpoint, by the way of a DNS response. Does not block. */
+    void inject(int vni, byte[] packet) {
+        postDnsResponse(new GatewayDns.DeferredResponse(vni, IpHeader.destination(Memory.of(packet), 0), batch -> {
+            batch.memory().put(batch.nextStart(), packet);
+            int index = batch.append(packet.length);
+            IpCheck.check(batch, index);
+            return index;
+        }));
     }
 
     /** Sends data-path probes to other nodes. Does not block. */

@@ -73,6 +73,11 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
         }
     }
 
+    /** Delivers an IP packet to the endpoint with the given device, if it still has the destination address. */
+    public void inject(PacketDevice device, int vni, byte[] packet) {
+        pathsOf(device).getFirst().inject(vni, packet);
+    }
+
     /** Unregisters and closes a device whose routes have been removed. */
     public void release(PacketDevice device) throws IOException {
         try {

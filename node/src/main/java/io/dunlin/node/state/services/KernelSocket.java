@@ -20,9 +20,11 @@ import java.util.stream.Stream;
  *
  * @param address the local address
  * @param port the local port
+ * @param peer the remote address
+ * @param peerPort the remote port, or 0 if the socket is not connected
  * @param state a state from the kernel's tcp_states.h, which UDP uses too
  */
-public record KernelSocket(IpAddress address, int port, int state) {
+public record KernelSocket(IpAddress address, int port, IpAddress peer, int peerPort, int state) {
     public static final int TIME_WAIT = 6;
     /** The state of a UDP socket that is not connected. */
     public static final int CLOSE = 7;
@@ -31,9 +33,11 @@ public record KernelSocket(IpAddress address, int port, int state) {
 
     // The per-thread /proc directory is used because each thread may be in a different network namespace.
     private static final Path TABLES = Path.of("/proc/thread-self/net");
+    private static final String ADDRESS_AND_PORT = "(\\p{XDigit}{8}|\\p{XDigit}{32}):(\\p{XDigit}{4}) ";
+
     /** The local address, local port, peer and state. */
     private static final Pattern ROW =
-            Pattern.compile("\\s*\\d+: (\\p{XDigit}{8}|\\p{XDigit}{32}):(\\p{XDigit}{4}) \\S+ (\\p{XDigit}{2}) ");
+            Pattern.compile("\\s*\\d+: " + ADDRESS_AND_PORT + ADDRESS_AND_PORT + "(\\p{XDigit}{2}) ");
 
     private static final int HEX = 16;
     private static final int DIGITS_PER_WORD = 8;
@@ -66,7 +70,9 @@ public record KernelSocket(IpAddress address, int port, int state) {
                 ? Optional.of(new KernelSocket(
                         decode(row.group(1), order),
                         Integer.parseInt(row.group(2), HEX),
-                        Integer.parseInt(row.group(3), HEX)))
+                        decode(row.group(3), order),
+                        Integer.parseInt(row.group(4), HEX),
+                        Integer.parseInt(row.group(5), HEX)))
                 : Optional.empty();
     }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.network.endpoints;
+
+import org.jspecify.annotations.NullMarked;

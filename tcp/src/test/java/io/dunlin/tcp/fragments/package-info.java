@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.tcp.fragments;
+
+import org.jspecify.annotations.NullMarked;
