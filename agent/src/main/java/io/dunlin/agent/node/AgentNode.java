@@ -37,7 +37,6 @@ import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
-import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -103,6 +102,9 @@ public final class AgentNode {
         var started = new Member(settings(file, wanted.spec().name()), wanted, progress);
         resources.add(started);
         member = started;
+        if (options.statusPort().isPresent()) {
+            new AgentStatus(started, modules).open(options.statusPort().get());
+        }
 
         Member.Attached parts = started.attach((node, setup, own, loop) -> {
             warnIfOpen(node);
@@ -114,7 +116,7 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall);
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, started::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted);
         started.awaitPeers(parts);
@@ -132,7 +134,7 @@ public final class AgentNode {
                 options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
-                options.advertise().map(NodeTuning.NONE::advertise).orElse(NodeTuning.NONE),
+                options.tuning(),
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),
@@ -299,7 +301,7 @@ public final class AgentNode {
         return summary;
     }
 
-    /** Stops new connections to the JVM's service from reaching it. Existing connections continue. */
+    /** Stops new connections to the JVM's service from reaching it, and waits until its listeners can close. */
     public void drainService() {
         Member current = member;
         if (current != null) {
@@ -312,7 +314,6 @@ public final class AgentNode {
         Member.Attached parts = attached;
         try {
             if (parts != null) {
-                drainService();
                 new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
             }
         } catch (InterruptedException _) {

@@ -5,6 +5,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.lb.Backend;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -84,8 +85,12 @@ public final class Member implements Closeable {
     private final EndpointSettings wanted;
     private final Progress progress;
     private final Resources resources = new Resources();
+    private final ApplicationPorts ports = new ApplicationPorts();
 
     private volatile @Nullable Attachment attachment;
+    private volatile @Nullable Attached running;
+    private volatile long runningSinceNanos;
+    private volatile boolean isDraining;
 
     /** Opens the networks of a node that has just started. */
     public interface Networks {
@@ -114,7 +119,17 @@ public final class Member implements Closeable {
             OverlayNetwork network,
             Endpoint endpoint,
             Optional<SwarmMembership> membership,
-            Optional<SwarmAgent> swarm) {}
+            Optional<SwarmAgent> swarm) {
+
+        /** Returns whether the endpoint receives new connections to the service. */
+        public boolean isBackendOf(String service) {
+            return network.services().status(service).stream()
+                    .flatMap(status -> status.backends().stream())
+                    .anyMatch(backend -> backend.state() == Backend.State.HEALTHY
+                            && backend.node().equals(node.name())
+                            && backend.name().equals(endpoint.spec().name()));
+        }
+    }
 
     public Member(JoinSettings settings, EndpointSettings wanted, Progress progress) {
         this.settings = settings;
@@ -202,7 +217,7 @@ public final class Member implements Closeable {
                 progress);
         resources.add(started);
         setPolicy(network);
-        Endpoint endpoint = started.attach(wanted.spec());
+        Endpoint endpoint = started.attach(wanted.spec(), ports);
         attachment = started;
         return new Attached(node, network, endpoint, cluster.membership(), swarm);
     }
@@ -217,6 +232,31 @@ public final class Member implements Closeable {
             }
         }
         logStart(attached);
+        runningSinceNanos = System.nanoTime();
+        running = attached;
+    }
+
+    /** Returns the member's parts, once it has taken all steps. */
+    public Optional<Attached> running() {
+        return Optional.ofNullable(running);
+    }
+
+    /** Returns why the program should fail a readiness probe. Only one with a service has to listen. */
+    public Optional<String> whyNotReady() {
+        Attached parts = running;
+        String service = wanted.spec().service();
+        if (parts == null) {
+            return Optional.of("joining the cluster");
+        }
+        if (isDraining) {
+            return Optional.of("draining");
+        }
+        if (service != null && !ports.isListening(parts.endpoint().socketHost(), runningSinceNanos)) {
+            return Optional.of("the application does not listen on the overlay");
+        }
+        return service == null || parts.isBackendOf(service)
+                ? Optional.empty()
+                : Optional.of("not a healthy backend of service " + service);
     }
 
     private static void logStart(Attached attached) {
@@ -341,11 +381,22 @@ public final class Member implements Closeable {
         resources.add(resource);
     }
 
-    /** Stops new connections to the program's service from reaching it. Existing connections continue. */
+    /** Keeps a TCP port from counting as the sign that the program can serve. Call this before the port is opened. */
+    public void ignorePort(int port) {
+        ports.ignore(port);
+    }
+
+    /** Implements {@link io.dunlin.overlay.Overlay#drain}. */
     public void drainService() {
-        Attachment current = attachment;
-        if (current != null) {
-            current.drainService();
+        isDraining = true;
+        Attached parts = running;
+        Optional<ServiceBackend> backend = Optional.ofNullable(attachment).flatMap(Attachment::backend);
+        try {
+            if (parts != null && backend.isPresent()) {
+                backend.get().drain(parts.node());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // The backend is withdrawn, and only the wait was cut short.
         }
     }
 
