@@ -46,6 +46,7 @@ final class FlowShard {
     @SuppressWarnings("unused") // Accessed through LOCKED.
     private boolean locked;
 
+    private final PendingResets pendingResets = new PendingResets();
     private final FlowKey scratchKey;
     private final Handshakes handshakes;
     private final FlowMemory memory;
@@ -140,6 +141,10 @@ final class FlowShard {
         Handshake handshake = handshakes.find(
                 FlowRecord.key(records(), at, scratchKey), FlowRecord.service(records(), at), FlowRecord.vipPort(records(), at));
         return handshake != null && !handshake.isAccepted;
+    }
+
+    PendingResets pendingResets() {
+        return pendingResets;
     }
 
     int size() {

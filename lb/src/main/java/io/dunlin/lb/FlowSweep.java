@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the flow table incrementally and removes stale flows. A flow is stale if its idle timeout has expired, or if
- * its backend has failed, was removed or has reached its drain deadline. When a TCP connection loses its backend, both
+ * its backend has failed, was removed or has reached its drain deadline. When the table forgets an open TCP connection, both
  * sides receive a RST. A scan starts once per second, and immediately after services change.
  *
  * <p>Not thread-safe: each node has one instance, which runs on one of its worker threads.
@@ -29,6 +29,7 @@ public final class FlowSweep {
     private final int[] vni;
 
     private final FiveTuple tuple = new FiveTuple();
+    private final Memory removed = Memory.allocate(FlowRecord.BYTES);
     private int shardNumber;
     private int shardCapacity;
     private int record;
@@ -106,6 +107,12 @@ public final class FlowSweep {
         FlowShard shard = flows.shard(shardNumber);
         shard.lock();
         try {
+            while (hasCapacity(batch) && shard.pendingResets().poll(removed)) {
+                VirtualService service = table.virtualService(FlowRecord.service(removed, 0));
+                if (service != null) {
+                    resetBoth(batch, removed, 0, service);
+                }
+            }
             if (shard.capacity() != shardCapacity) {
                 shardCapacity = shard.capacity();
                 record = 0; // The shard was resized and its flows were rehashed, so restart the scan of this shard.
@@ -144,6 +151,9 @@ public final class FlowSweep {
             }
             FlowTable.remove(shard, record, table);
         } else if (service != null && service.isExpired(records, at, nowNanos)) {
+            if (FlowState.isEstablished(FlowRecord.state(records, at))) {
+                resetBoth(batch, records, at, service);
+            }
             FlowTable.remove(shard, record, table);
         }
     }
@@ -154,6 +164,7 @@ public final class FlowSweep {
         if (FlowRecord.protocol(records, at) != IpProtocol.TCP || state == FlowState.CLOSED || !service.hasVip(ipv4)) {
             return;
         }
+        FlowRecord.setState(records, at, FlowState.CLOSED); // Its removal must not reset it again.
         int toClient = FlowRecord.toClient(records, at);
         int toBackend = FlowRecord.toBackend(records, at);
         Addresses addresses = tuple.addresses;

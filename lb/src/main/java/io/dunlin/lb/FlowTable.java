@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -250,11 +251,16 @@ public final class FlowTable {
         return isFree(shard, key, backend.high(), backend.low(), backendPort, key.isClient(backend), nowNanos, services);
     }
 
-    /** Removes a flow from a shard that the caller has locked. */
+    /** Removes a flow from a shard that the caller has locked. Both ends of an open TCP connection will be reset. */
     static void remove(FlowShard shard, int record, ServiceTable services) {
         Member member = services.member(FlowRecord.member(shard.records(), FlowShard.offset(record)));
         if (member != null) {
             member.flows().decrementAndGet();
+        }
+        Memory records = shard.records();
+        int at = FlowShard.offset(record);
+        if (FlowRecord.protocol(records, at) == IpProtocol.TCP && FlowState.isEstablished(FlowRecord.state(records, at))) {
+            shard.pendingResets().add(records, at);
         }
         shard.remove(record);
     }

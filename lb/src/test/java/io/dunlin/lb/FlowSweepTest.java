@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.dunlin.lb.Balancer.Verdict.ANSWERED;
 import static io.dunlin.lb.Balancer.Verdict.PASSED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
@@ -42,6 +44,30 @@ class FlowSweepTest {
         assertThat(bench.sweep.vni(1)).isEqualTo(VNI);
         assertThat(bench.flows.size()).isZero();
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1100, 5300, 1))).isEqualTo(ANSWERED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resetsBothSidesOfAnExpiredConnectionOnce(boolean isFoundByAPacket) {
+        AddressPort backend = bench.connect(CLIENT);
+        bench.advanceTime(Duration.ofHours(3));
+        if (isFoundByAPacket) {
+            assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(ANSWERED);
+        }
+        assertThat(bench.sweepAll()).isEqualTo(2);
+        assertReset(0, VIP, CLIENT, 5000, 1000);
+        assertReset(1, CLIENT, backend, 1000, 5000);
+        bench.advanceTime(Duration.ofSeconds(1));
+        assertThat(bench.sweepAll()).isZero();
+    }
+
+    @Test
+    void resetsBothSidesOfAnEvictedConnection() {
+        var small = new BalancerFixture(FlowTable.LEAST_FLOWS);
+        for (int port = 1; small.flows.evictedSettled() == 0; port++) {
+            small.connect(new AddressPort(CLIENT.address(), port));
+        }
+        assertThat(small.sweepAll()).isEqualTo(2);
     }
 
     @Test
