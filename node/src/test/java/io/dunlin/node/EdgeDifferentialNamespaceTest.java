@@ -70,6 +70,9 @@ class EdgeDifferentialNamespaceTest {
         Future<String> linux = start(scenario, EdgeLab.LINUX, way, isIpv4);
         Future<String> node = start(scenario, EdgeLab.NODE, way, isIpv4);
         return dynamicTest(name + (isIpv4 ? " IPv4" : " IPv6"), () -> {
+            if (isIpv4 && scenario.needsIcmp()) {
+                Hosts.assumeKernelAnswersEcho(); // A kernel that ignores echo requests sends no ICMP errors either.
+            }
             String original = linux.get(1, TimeUnit.MINUTES);
             assertThat(original).as("Linux").doesNotContain(EdgeScenario.HANGS).isNotEqualTo(DIFFERENCES.get(name));
             assertThat(node.get(1, TimeUnit.MINUTES)).isEqualTo(DIFFERENCES.getOrDefault(name, original));

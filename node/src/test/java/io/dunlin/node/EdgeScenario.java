@@ -124,8 +124,8 @@ enum EdgeScenario {
         });
     }
 
+    /** Sends no data, because a retransmission would take the place of the probes. */
     private static String keepAlive(Ends<Socket> ends, Runnable vanish) throws Exception {
-        greet(ends);
         Socket socket = ends.client();
         socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
         socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);

@@ -1,5 +1,10 @@
 package io.dunlin.node.edge.gateway;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.dunlin.vxlan.wire.Fragmenter;
+import io.dunlin.vxlan.wire.IpPacket;
+import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.tcp.fragments.Reassembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +43,7 @@ class GatewayDeviceFuzzTest {
     private static final IpAddress WORKLOAD_IPV6 = IpAddress.parse("fd00::2");
     private static final int MTU = 1450;
     private static final int LEAST = 3;
+    private static final int NO_REPAIRS = 3;
     private static final Pings NO_PINGS = new Pings((_, _) -> null);
 
     @FuzzTest
@@ -58,6 +64,30 @@ class GatewayDeviceFuzzTest {
                 data[at + LEAST] = (byte) (random.nextBoolean() ? 0x45 : 0x60);
             }
             take(data);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.2, 203.0.113.1", "fd00::2, 2001:db8::1"})
+    void theRulesApplyToAFragmentedDatagram(String from, String to) throws IOException {
+        var policy = new EgressPolicy(GatewayRules.DEFAULT.closePort(4789), () -> 0);
+        var sockets = new HostSockets(() -> 0, new ErrorLog("fragments"));
+        var gateway = new NetworkGateway(
+                "backend", MTU, policy, sockets, BufferBudget.ofHeap(), NO_PINGS, new Reassembly(), () -> 0, new Random(1));
+        gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
+        try (var batch = new PacketBatch(1, 65_535)) {
+            for (int port : List.of(4789, 7)) {
+                IpPacket datagram = IpPacket.udp(IpAddress.parse(from), 5000, IpAddress.parse(to), port, new byte[4000]);
+                new Fragmenter(MTU, port).cut(datagram, fragment -> {
+                    var bytes = new byte[fragment.remaining()];
+                    fragment.get(bytes);
+                    send(gateway, batch, NO_REPAIRS, bytes);
+                });
+                assertThat(batch.dropReason(0)).isEqualTo(port == 7 ? null : DropReason.OUTSIDE_REFUSED);
+            }
+        } finally {
+            gateway.device().close();
+            sockets.close(); // Its thread has never run, so nothing was sent.
         }
     }
 

@@ -17,7 +17,7 @@ final class ProgramScript {
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     /** A variable reaches env(1) in parts, because the longest one that Linux accepts leaves no room for a prefix. */
-    private static final Pattern PART = Pattern.compile(".{1,30000}", Pattern.DOTALL);
+    private static final Pattern PART = Pattern.compile(".{1,30000}+", Pattern.DOTALL);
 
     private ProgramScript() {}
 
