@@ -198,7 +198,9 @@ class FlowSweepTest {
     private void assertSizeAfter(Duration time, int size) {
         bench.advanceTime(time);
         bench.change(web -> web); // Triggers an immediate sweep.
-        bench.sweepAll();
+        while (bench.sweep.dueNanos(bench.now) <= bench.now) {
+            bench.sweepAll();
+        }
         assertThat(bench.flows.size()).isEqualTo(size);
     }
 
