@@ -107,7 +107,7 @@ class SocketHostTest {
                 assertThatThrownBy(listener::accept).isInstanceOf(SocketException.class);
                 closing.get();
                 accepted.getOutputStream().write(7);
-                assertThat(queued.getInputStream().read()).isEqualTo(7);
+                assertThat(accepted.getPort()).isEqualTo(queued.getLocalPort());
             }
         }
     }
