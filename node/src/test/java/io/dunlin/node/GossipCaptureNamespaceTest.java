@@ -9,6 +9,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
@@ -74,7 +75,9 @@ class GossipCaptureNamespaceTest {
 
     private List<byte[]> gossipKeys(String host) {
         try (var ring = new KeyRingFile(ring(host)).read().orElseThrow()) {
-            return ring.derived(ClusterKeys.GOSSIP);
+            return ring.derived(ClusterKeys.GOSSIP).stream()
+                    .map(key -> Hkdf.derive(JOIN_KEY, new byte[0], key.length, key))
+                    .toList();
         } catch (IOException e) {
             throw new AssertionError(e);
         }

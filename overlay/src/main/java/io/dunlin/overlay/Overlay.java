@@ -18,14 +18,13 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.JoinTokenText;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.Cidr;
@@ -48,7 +47,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
@@ -266,8 +264,8 @@ public final class Overlay implements Closeable {
         private Optional<String> service = Optional.empty();
         private Optional<HostPort> address = Optional.empty();
         private Optional<String> advertise = Optional.empty();
-        private Optional<Supplier<KeyRing>> key = Optional.empty();
-        private Optional<Supplier<String>> token = Optional.empty();
+        private Optional<Secret<KeyRing>> key = Optional.empty();
+        private Optional<Secret<String>> token = Optional.empty();
         private Optional<Path> state = Optional.empty();
         private Duration timeout = Duration.ofSeconds(30);
         private NodeOptions options = NodeOptions.DEFAULT;
@@ -300,10 +298,13 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Reads the cluster's key from a file, as {@code overlay-node keys create} writes it. Only its owner may have access. */
+        /**
+         * Reads the cluster's keys from a file, as {@code overlay-node keys create} writes it, and follows its changes. It
+         * must be private, unless another user owns it or it is mounted read-only, as a platform's secrets are.
+         */
         public Builder keyFile(Path file) {
             Objects.requireNonNull(file, "file");
-            key = Optional.of(() -> KeyFile.read(file, DefaultListener.of(name)));
+            key = Optional.of(Secret.keyFile(file, DefaultListener.of(name)));
             return this;
         }
 
@@ -314,21 +315,21 @@ public final class Overlay implements Closeable {
                         "invalid key length of " + bytes.length + " bytes: expected 16, 24 or 32 random bytes");
             }
             byte[] copy = bytes.clone();
-            key = Optional.of(() -> KeyRing.of(copy.clone()));
+            key = Optional.of(Secret.fixed(() -> KeyRing.of(copy.clone())));
             return this;
         }
 
-        /** Reads a swarm's join token from a file. Without a {@link #state} directory, the node is temporary. */
+        /** Reads a swarm's join token from a file, and follows its changes. Without a {@link #state} directory, the node is temporary. */
         public Builder tokenFile(Path file) {
             Objects.requireNonNull(file, "file");
-            token = Optional.of(() -> JoinTokenText.readValid(file, DefaultListener.of(name)));
+            token = Optional.of(Secret.tokenFile(file, DefaultListener.of(name)));
             return this;
         }
 
         /** Sets a swarm's join token, instead of {@link #tokenFile}. */
         public Builder token(String text) {
             SwarmMembership.checkToken(text);
-            token = Optional.of(() -> text);
+            token = Optional.of(Secret.fixed(() -> text));
             return this;
         }
 

@@ -28,8 +28,6 @@ import io.dunlin.node.state.peers.OpenGossip;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
-import io.dunlin.overlay.input.JoinTokenText;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.seeds.HostRoutes;
@@ -38,6 +36,7 @@ import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -94,7 +93,7 @@ public final class AgentNode {
         }
         Console.demote("no seed has responded yet");
         Console.demote(" has no key: ");
-        Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options));
+        Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options, name()));
         if (file.isPresent()) {
             resources.add(file.get().plan().associations()::wipe);
         }
@@ -130,8 +129,8 @@ public final class AgentNode {
                 plan.map(each -> each.node().name()).orElse(endpointName),
                 options.join(),
                 options.address(),
-                options.keyFile().map(path -> () -> KeyFile.read(path, DefaultListener.PLAIN)),
-                options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
+                options.keyFile().map(path -> Secret.keyFile(path, DefaultListener.PLAIN)),
+                options.tokenFile().map(path -> Secret.tokenFile(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
                 options.tuning(),
@@ -139,6 +138,8 @@ public final class AgentNode {
                         options.config().orElseThrow(),
                         each.location(),
                         new NodeSetup(each.node(), each.options()),
+                        Optional.ofNullable(each.settings().get("gossip.keyFile"))
+                                .map(options.config().orElseThrow()::resolveSibling),
                         options.host().isPrivate(),
                         !each.associations().equals(SecurityAssociations.NONE))),
                 false,
@@ -156,7 +157,7 @@ public final class AgentNode {
                 EndpointOptions.DEFAULT.labels(labels).labels(),
                 options.access().policy(),
                 options.name().isPresent()
-                        || file.isPresent()
+                        || (file.isPresent() && !spec.name().equals(name()))
                         || options.state().isPresent()));
     }
 

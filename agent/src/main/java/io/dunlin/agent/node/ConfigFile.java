@@ -26,10 +26,11 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
      * Reads the file. The JVM's endpoint is the one that the option {@code name} selects, or else the only one without
      * a namespace. If the file has no such endpoint, one is added.
      *
+     * @param defaultName the name of the node, if the file has none
      * @throws BadInput if the file is invalid, or does not identify one network and one endpoint
      */
-    static ConfigFile read(Path path, AgentOptions options) {
-        NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.read(path));
+    static ConfigFile read(Path path, AgentOptions options, String defaultName) {
+        NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.readShared(path, defaultName));
         if (options.statusPort().isPresent()) {
             int port = options.statusPort().get().port();
             plan = plan.options(plan.options().gateway(plan.options().gateway().closeHostPort(port)));

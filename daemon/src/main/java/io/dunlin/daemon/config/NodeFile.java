@@ -71,7 +71,12 @@ public final class NodeFile {
      * @param interfaces returns the address of an interface that the file names as the data-path address
      */
     public static NodePlan read(Path path, Function<String, IpAddress> interfaces) {
-        return parse(path.toString(), text(path), interfaces);
+        return parse(path.toString(), text(path), interfaces, Optional.empty());
+    }
+
+    /** Like {@link #read(Path)}, for a file that replicas can share, because it may omit the name of the node. */
+    public static NodePlan readShared(Path path, String defaultName) {
+        return parse(path.toString(), text(path), InterfaceAddress::require, Optional.of(defaultName));
     }
 
     /**
@@ -92,11 +97,11 @@ public final class NodeFile {
 
     /** Parses and validates the text of a configuration file, as {@link #read} does. */
     public static NodePlan parse(String file, String text) {
-        return parse(file, text, InterfaceAddress::require);
+        return parse(file, text, InterfaceAddress::require, Optional.empty());
     }
 
-    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces) {
-        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text));
+    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces, Optional<String> defaultName) {
+        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text), defaultName);
         PlanCheck.checkFile(plan);
         return plan;
     }
@@ -132,7 +137,7 @@ public final class NodeFile {
         return PlainText.decode(bytes, line -> path + ":" + line + ": ").toString();
     }
 
-    private NodePlan node(YamlNode.Mapping document) {
+    private NodePlan node(YamlNode.Mapping document, Optional<String> defaultName) {
         var top = new MappingReader(
                 file,
                 "",
@@ -154,7 +159,7 @@ public final class NodeFile {
                 "liveRestore",
                 "associations",
                 "networks");
-        String name = top.name("node", "node", "host1");
+        String name = defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
         var path = top.mapping(
                 "dataPath",
                 "{address: 192.168.39.1}",

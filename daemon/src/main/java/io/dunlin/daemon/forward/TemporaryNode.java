@@ -19,6 +19,7 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -130,7 +131,7 @@ public final class TemporaryNode implements ForwardingNode {
                 members.stream().map(HostPort::toString).toList(),
                 Optional.of(new HostPort(address, 0)),
                 Optional.empty(),
-                token,
+                token.map(Secret::fixed),
                 Optional.empty(),
                 new NetworkSettings(Optional.ofNullable(network), List.of(), false, false),
                 tuning,

@@ -122,9 +122,9 @@ public final class NodeKeyAdapter implements ClusterKeys.Node {
     }
 
     @Override
-    public List<? extends SecretKey> managerKeys() {
+    public List<? extends SecretKey> joinKeys() {
         KeyRing configured = member().config().keyRing();
-        return membership.managers().isEmpty() || configured == null ? List.of() : configured.keys();
+        return configured == null ? List.of() : configured.keys();
     }
 
     @Override

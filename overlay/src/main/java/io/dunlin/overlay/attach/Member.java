@@ -194,6 +194,7 @@ public final class Member implements Closeable {
         NodeSetup setup = cluster.find();
         checkAllocatable(settings.network().subnets(), setup);
         OverlayNode node = startNode(cluster, setup);
+        cluster.followSecret(node);
 
         String name = cluster.awaitNetwork(node, wanted);
         NetworkReconciler reconciler = open(networks, node, setup, name);

@@ -66,14 +66,22 @@ public final class JoinTokenText {
      * @throws BadInput if the file does not contain exactly one well-formed token
      */
     public static String readValid(Path file, Consumer<String> log) {
-        String token = read(file);
+        String token = readValid(file);
         try {
-            SwarmMembership.checkToken(token);
             warning(file).ifPresent(line -> PrintableLog.of(JoinTokenText.class).warn(log, line));
-        } catch (IllegalArgumentException | IOException e) {
+        } catch (IOException e) {
             throw new BadInput("token file " + file + ": " + e.getMessage(), e);
         }
         return token;
+    }
+
+    /** Like {@link #readValid(Path, Consumer)}, without the warning. */
+    public static String readValid(Path file) {
+        String token = read(file);
+        return BadInput.validated("token file " + file + ": ", () -> {
+            SwarmMembership.checkToken(token);
+            return token;
+        });
     }
 
     /** Returns a warning if every user can read the file, and can therefore join the swarm. */

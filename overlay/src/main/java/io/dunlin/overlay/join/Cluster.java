@@ -55,6 +55,9 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
     /** Starts the node, without any network. */
     OverlayNode start(NodeSetup setup) throws IOException;
 
+    /** Begins to follow the file of the key or the token, if the secret comes from one. */
+    void followSecret(OverlayNode node) throws IOException;
+
     /**
      * Blocks until the node can open its network, and returns the name of that network.
      *

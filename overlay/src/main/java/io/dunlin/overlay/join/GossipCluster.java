@@ -10,6 +10,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.overlay.seeds.DataPathDiscovery;
 import io.dunlin.overlay.seeds.SeedSearch;
 import io.dunlin.overlay.seeds.Underlay;
@@ -18,6 +19,7 @@ import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -156,7 +158,7 @@ final class GossipCluster implements Cluster {
                 .profile(PROFILE)
                 .seeds(settings.join(GossipConfig.DEFAULT_PORT));
         if (settings.key().isPresent()) {
-            KeyRing keys = settings.key().get().get();
+            KeyRing keys = settings.key().get().read();
             resources.add(keys::close);
             gossip = gossip.encrypted(keys);
         } else if (settings.network().isEncrypted()) {
@@ -168,6 +170,18 @@ final class GossipCluster implements Cluster {
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
         return OverlayNode.start(setup.config(), setup.options().selfAssigning());
+    }
+
+    @Override
+    public void followSecret(OverlayNode node) throws IOException {
+        Optional<Path> file = settings.file().isPresent() ? settings.file().get().keyFile() : settings.key().flatMap(Secret::file);
+        GossipConfig gossip = node.config().gossip();
+        KeyRing ring = gossip == null ? null : gossip.keyRing();
+        if (file.isPresent() && ring != null) {
+            var keys = new FollowedKeys(file.get(), ring, System::nanoTime, progress::announce);
+            resources.add(keys);
+            keys.start(node.health());
+        }
     }
 
     @Override

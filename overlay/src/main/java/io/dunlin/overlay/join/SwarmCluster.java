@@ -9,6 +9,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.secrets.FollowedToken;
 import io.dunlin.overlay.seeds.Underlay;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
@@ -16,6 +17,7 @@ import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmJoin;
@@ -49,6 +51,7 @@ final class SwarmCluster implements Cluster {
     private final Resources resources;
 
     private volatile @Nullable SwarmMembership membership;
+    private Optional<FollowedToken> token = Optional.empty(); // confined to the starting thread
     private int rejections; // confined to the starting thread
 
     SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
@@ -137,7 +140,14 @@ final class SwarmCluster implements Cluster {
     }
 
     private SwarmMembership join() throws IOException, InterruptedException {
-        var join = new SwarmJoin(settings.token().orElseThrow().get());
+        Secret<String> secret = settings.token().orElseThrow();
+        String first = secret.read();
+        // A member with a state directory never needs its token again.
+        Optional<FollowedToken> followed = secret.file()
+                .filter(_ -> directory.isEmpty())
+                .map(path -> new FollowedToken(path, first, progress::announce));
+        token = followed;
+        var join = new SwarmJoin(() -> followed.map(FollowedToken::current).orElse(first));
         List<HostPort> managers = settings.join(SwarmConfig.MANAGER_PORT);
         if (managers.isEmpty()) {
             throw new BadInput("joining a swarm needs the address of a manager: add "
@@ -206,6 +216,14 @@ final class SwarmCluster implements Cluster {
                         setup.config(),
                         setup.options(),
                         String.valueOf(setup.options().reachedAt(setup.config())));
+    }
+
+    @Override
+    public void followSecret(OverlayNode node) throws IOException {
+        if (token.isPresent()) {
+            resources.add(token.get());
+            token.get().start(node.health());
+        }
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.dunlin.overlay.settings;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * A node that the daemon's configuration file describes.
  *
  * @param location the prefix of error messages about the node's settings
+ * @param keyFile the file of the gossip keys
  * @param needsKey whether gossip without a key is an error
  * @param hasStaticKeys whether the file has security associations, with which a network is encrypted without a gossip key
  */
-public record ConfiguredNode(Path path, String location, NodeSetup setup, boolean needsKey, boolean hasStaticKeys) {}
+public record ConfiguredNode(Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean needsKey, boolean hasStaticKeys) {}

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * How a program's node finds its cluster. The secrets are read only if they are needed.
@@ -15,8 +14,8 @@ import java.util.function.Supplier;
  * @param name the name of the node
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param address the underlay address or interface, with the gossip port or 0
- * @param key returns the cluster's gossip keys, which are wiped when the node has stopped
- * @param token returns a swarm's join token. Without {@code state}, the node is temporary
+ * @param key the cluster's gossip keys, which are wiped when the node has stopped
+ * @param token a swarm's join token. Without {@code state}, the node is temporary
  * @param state the directory for the swarm membership, or for the addresses that this node allocates
  * @param file the node of a configuration file, which replaces the address, the key and the tuning
  * @param isGuest whether the program only visits an existing network. A guest founds no cluster and creates no network,
@@ -27,8 +26,8 @@ public record JoinSettings(
         String name,
         List<String> join,
         Optional<HostPort> address,
-        Optional<Supplier<KeyRing>> key,
-        Optional<Supplier<String>> token,
+        Optional<Secret<KeyRing>> key,
+        Optional<Secret<String>> token,
         Optional<Path> state,
         NetworkSettings network,
         NodeTuning tuning,

@@ -58,6 +58,11 @@ public final class Progress {
         Thread.sleep(RETRY_MILLIS);
     }
 
+    /** Reports a later event that the user may be waiting for, in the place where the start was reported. */
+    public void announce(String line) {
+        report.accept(line);
+    }
+
     /** Records that the current step has finished. */
     public synchronized void advance() {
         obstacle = null;

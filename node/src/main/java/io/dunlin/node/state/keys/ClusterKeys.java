@@ -105,8 +105,8 @@ public final class ClusterKeys {
          */
         void installGossipKeys(List<byte[]> newestFirst);
 
-        /** Returns the gossip keys from the swarm's managers, the current one first. It is empty outside a swarm. */
-        List<? extends SecretKey> managerKeys();
+        /** Returns the gossip keys from the swarm's managers or from the configuration, the primary one first. */
+        List<? extends SecretKey> joinKeys();
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
         long encryptedWithGossipKey();

@@ -9,9 +9,10 @@ import java.util.List;
 import javax.crypto.SecretKey;
 
 /**
- * Derives the rotating gossip keys from the key ring. In a swarm, each is mixed with a key from the managers, so it ends
- * with that key: a removed node can neither keep nor plant one. Nodes of version 0.3.0 and earlier do not mix, and
- * therefore use the managers' key itself with later versions. Not thread-safe: confined to the key rotation thread.
+ * Derives the rotating gossip keys from the key ring. Each is mixed with a join key, from the managers or from the key
+ * file, so it ends with that key: a node that is left out can neither keep nor plant one. Version 0.4.0 mixes only in a
+ * swarm, and earlier ones never, so they use the join key itself with later versions. Not thread-safe: confined to the key
+ * rotation thread.
  */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class GossipKeys {
@@ -22,13 +23,13 @@ final class GossipKeys {
         this.node = node;
     }
 
-    /** Returns whether the managers' keys have changed since the last {@link #install}. */
+    /** Returns whether the join keys have changed since the last {@link #install}. */
     boolean areStale() {
-        return !node.managerKeys().equals(mixed);
+        return !node.joinKeys().equals(mixed);
     }
 
     void install(KeyRing ring) {
-        mixed = node.managerKeys();
+        mixed = node.joinKeys();
         List<byte[]> derived = ring.derived(ClusterKeys.GOSSIP);
         List<byte[]> keys = mixed.isEmpty() ? derived : mix(derived);
         node.installGossipKeys(keys.subList(0, Math.min(keys.size(), TurningKeys.MAX_KEYS)));
@@ -39,8 +40,8 @@ final class GossipKeys {
     private List<byte[]> mix(List<byte[]> derived) {
         var keys = new ArrayList<byte[]>();
         for (byte[] key : derived) {
-            for (SecretKey managerKey : mixed) {
-                byte[] salt = managerKey.getEncoded();
+            for (SecretKey joinKey : mixed) {
+                byte[] salt = joinKey.getEncoded();
                 if (salt != null) { // Otherwise the key has just been retired.
                     keys.add(Hkdf.derive(salt, new byte[0], key.length, key));
                     wipe(salt);

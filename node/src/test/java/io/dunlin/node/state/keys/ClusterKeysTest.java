@@ -90,7 +90,7 @@ class ClusterKeysTest {
         String reported = "";
         int refusals;
         List<String> gossipKeys = List.of();
-        List<SecretKey> managerKeys = List.of();
+        List<SecretKey> joinKeys = List.of();
         long sealedByGossipKey;
         boolean refuses;
 
@@ -154,8 +154,8 @@ class ClusterKeysTest {
         }
 
         @Override
-        public List<SecretKey> managerKeys() {
-            return managerKeys;
+        public List<SecretKey> joinKeys() {
+            return joinKeys;
         }
 
         @Override
@@ -397,15 +397,15 @@ class ClusterKeysTest {
         SecretKey previous = new SecretKeySpec(HexFormat.of().parseHex("01".repeat(32)), "AES");
         SecretKey current = new SecretKeySpec(HexFormat.of().parseHex("02".repeat(32)), "AES");
 
-        node("a").managerKeys = List.of(current, previous);
-        node("b").managerKeys = List.of(previous);
+        node("a").joinKeys = List.of(current, previous);
+        node("b").joinKeys = List.of(previous);
         pass(TICK);
         assertThat(node("a").gossipKeys)
                 .hasSize(2)
                 .endsWith(node("b").gossipKeys.getFirst())
                 .doesNotContainAnyElementsOf(ofTheRingAlone);
 
-        node("a").managerKeys = List.of(current);
+        node("a").joinKeys = List.of(current);
         pass(TICK);
         assertThat(node("a").gossipKeys).hasSize(1).doesNotContainAnyElementsOf(node("b").gossipKeys);
     }

@@ -18,6 +18,7 @@ import java.security.KeyPair;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Creates a {@link Membership}: by initializing, joining or restoring a swarm, or by resuming after a restart. */
@@ -139,12 +140,12 @@ public final class Memberships {
     public static Membership joinTemporarily(
             Membership.Setup setup,
             String advertise,
-            JoinToken token,
+            Supplier<JoinToken> token,
             Collection<InetSocketAddress> managers,
             KeyPair keys)
             throws IOException {
         Admitted admitted = requestAdmission(
-                managers, each -> JoinClient.joinTemporarily(token, each, setup.name(), keys, setup.host()));
+                managers, each -> JoinClient.joinTemporarily(token.get(), each, setup.name(), keys, setup.host()));
         var readmission = new Readmission(token, setup.name(), keys, setup.host());
         return start(setup, advertise, admitted, WorkerFiles.inMemory(setup.host()), Optional.of(readmission));
     }

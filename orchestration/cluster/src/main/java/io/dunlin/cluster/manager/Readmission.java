@@ -7,13 +7,14 @@ import io.dunlin.cluster.state.NodeView;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Joins a temporary node again after the managers have dropped it (docs/adr/0063). It sends only ordinary join requests,
  * so the node gains nothing that a restart would not give it.
  *
  * <ol>
- *   <li>The node repeats its join with its token and its current key. The managers' answer tells why it is out.
+ *   <li>The node repeats its join with its current token and key. The managers' answer tells why it is out.
  *   <li>If it has merely departed, it joins with a new key, and thus with a new ID. Any other refusal is final.
  *   <li>Its next view must have the name that it had, because gossip cannot rename a running member.
  * </ol>
@@ -21,7 +22,7 @@ import java.util.Optional;
  * <p>Confined to the worker's polling thread, except for {@link #refusal}.
  */
 final class Readmission {
-    private final JoinToken token;
+    private final Supplier<JoinToken> token;
     private final Host host;
 
     /** The key of the latest request. It is kept until it has departed, so that a lost response adds no second node. */
@@ -32,7 +33,7 @@ final class Readmission {
     private boolean isDue;
     private volatile Optional<String> refusal = Optional.empty();
 
-    Readmission(JoinToken token, String name, KeyPair keys, Host host) {
+    Readmission(Supplier<JoinToken> token, String name, KeyPair keys, Host host) {
         this.token = token;
         this.name = name;
         this.keys = keys;
@@ -53,7 +54,7 @@ final class Readmission {
         while (isDue) {
             try {
                 Credentials granted =
-                        JoinClient.joinAgain(session, token, name, keys).credentials();
+                        JoinClient.joinAgain(session, token.get(), name, keys).credentials();
                 isDue = false;
                 return Optional.of(granted);
             } catch (RejectedException e) {

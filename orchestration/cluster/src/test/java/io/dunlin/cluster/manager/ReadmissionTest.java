@@ -23,6 +23,8 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +73,10 @@ class ReadmissionTest {
     }
 
     private Membership join(JoinToken token) throws IOException {
+        return join(() -> token);
+    }
+
+    private Membership join(Supplier<JoinToken> token) throws IOException {
         // The node backs off after each rejection, and thus before it tries to join again.
         Host.Sleeper pause = time -> {
             var _ = resumed.join();
@@ -140,6 +146,32 @@ class ReadmissionTest {
         try (Membership node = join(scoped)) {
             commit(new Command.RevokeToken("ci"));
             assertStaysOut(node, "has been revoked");
+        }
+    }
+
+    @Test
+    void aNodeReturnsWithTheSuccessorOfARevokedToken() throws IOException {
+        var token = new AtomicReference<>(scoped);
+        try (Membership node = join(token::get)) {
+            String id = node.node();
+            JoinToken next = JoinToken.scoped(manager.read(ClusterState::roots).getFirst(), host.random());
+            long now = host.clock().millis();
+            commit(new Command.CreateToken(new TokenEntry("next", "next", next.hash(), SCOPE, now, now + LIFETIME.toMillis())));
+            token.set(next);
+            commit(new Command.RevokeToken("ci"));
+            assertThat(awaitReturn(node, id).name()).isEqualTo("app");
+        }
+    }
+
+    @Test
+    void aNodeReturnsWithTheSuccessorOfARotatedToken() throws IOException {
+        var token = new AtomicReference<>(manager.token(Role.WORKER));
+        try (Membership node = join(token::get)) {
+            String id = node.node();
+            drop(node);
+            commit(new Command.RotateToken(Role.WORKER));
+            token.set(manager.token(Role.WORKER));
+            assertThat(awaitReturn(node, id).name()).isEqualTo("app");
         }
     }
 

@@ -12,19 +12,22 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.security.KeyPair;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One node's attempts to join a swarm. They share a key pair, so the managers register the node at most once. */
 public final class SwarmJoin {
-    private final JoinToken token;
+    private final Supplier<JoinToken> token;
     private final KeyPair keys;
 
     /**
      * Prepares to join, without contacting a manager.
      *
+     * @param token returns the current token, also whenever a temporary node joins again
      * @throws IllegalArgumentException if the token is malformed
      */
-    public SwarmJoin(String token) throws IOException {
-        this.token = JoinToken.parse(token);
+    public SwarmJoin(Supplier<String> token) throws IOException {
+        SwarmMembership.checkToken(token.get());
+        this.token = () -> JoinToken.parse(token.get());
         this.keys = Memberships.generateKeys(SystemHost.get());
     }
 
@@ -62,7 +65,7 @@ public final class SwarmJoin {
                 settings,
                 (setup, advertise) -> settings.isTemporary()
                         ? Memberships.joinTemporarily(setup, advertise, token, members, keys)
-                        : Memberships.join(setup, advertise, token, members, keys));
+                        : Memberships.join(setup, advertise, token.get(), members, keys));
     }
 
     /** Returns whether an attempt failed because a manager has rejected it for good, or belongs to another swarm. */

@@ -140,7 +140,7 @@ public final class SwarmMembership implements Closeable {
     /** Joins a swarm through the first manager that responds. */
     public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
             throws IOException {
-        return new SwarmJoin(token).attempt(settings, managers);
+        return new SwarmJoin(() -> token).attempt(settings, managers);
     }
 
     /** Resumes the membership that is stored in the directory. */

@@ -1,0 +1,128 @@
+package io.dunlin.overlay.secrets;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.NodeHealth;
+import io.dunlin.node.Problem;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+
+/**
+ * Applies the changes of a secret file, and reports a file that cannot be applied.
+ *
+ * <p>It compares contents, because platforms replace a secret by swapping a symbolic link somewhere in its path. A change
+ * counts only when two polls in a row have seen it, because the beginning of a half-written key can be a valid key.
+ */
+public abstract sealed class FollowedFile implements Closeable permits FollowedKeys, FollowedToken {
+    private static final PrintableLog LOG = PrintableLog.of(FollowedFile.class);
+    private static final long POLL_MILLIS = 1000;
+
+    /** More than a valid file has. */
+    private static final int MAX_BYTES = 8192;
+
+    private static final long UNREADABLE = -1;
+
+    final Path file;
+    private final String subject;
+    private final Consumer<String> report;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile List<Problem> problems = List.of();
+
+    // The checksums of the contents, guarded by this. The first polls apply the file, which may have changed already.
+    private OptionalLong seen = OptionalLong.empty();
+    private OptionalLong applied = OptionalLong.empty();
+
+    FollowedFile(String kind, Path file, Consumer<String> report) {
+        this.file = file;
+        this.subject = kind + " " + file;
+        this.report = report;
+    }
+
+    /**
+     * Reads the file and applies it. Returns a description of the change, or empty if the secret is the same.
+     *
+     * @throws BadInput if the file is unusable, in which case nothing has changed
+     */
+    abstract Optional<String> apply();
+
+    /** Follows the file until this is closed. A pipe can be read only once, so it is not followed. */
+    public final void start(NodeHealth health) {
+        if (Files.isRegularFile(file)) {
+            health.include(this::problems);
+            BlockingThreads.builder().name("dunlin-secret-file").start(RestartingLoop.of(this::run));
+        }
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                synchronized (this) {
+                    if (closed.getCount() > 0) {
+                        poll();
+                    }
+                }
+            }
+        } catch (InterruptedException _) {
+            fail(subject + " is no longer followed, because its thread was interrupted");
+        }
+    }
+
+    /** Looks at the file once. Not thread-safe. */
+    void poll() {
+        OptionalLong previous = seen;
+        seen = OptionalLong.of(checksum());
+        if (!seen.equals(previous) || (seen.equals(applied) && problems.isEmpty())) {
+            return;
+        }
+        try {
+            apply().ifPresent(change -> report.accept(subject + " has changed: " + change));
+            applied = seen;
+            problems = List.of();
+        } catch (BadInput e) {
+            fail(e.getMessage() + "; its previous contents stay in use");
+        }
+    }
+
+    private long checksum() {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] contents = in.readNBytes(MAX_BYTES);
+            var checksum = new CRC32();
+            checksum.update(contents);
+            Arrays.fill(contents, (byte) 0);
+            return checksum.getValue();
+        } catch (IOException _) {
+            return UNREADABLE; // Applying the file reports why.
+        }
+    }
+
+    private void fail(String detail) {
+        List<Problem> current = List.of(new Problem(Problem.ERROR, subject, detail));
+        if (!current.equals(problems)) {
+            problems = current;
+            LOG.warn("{}", detail);
+        }
+    }
+
+    final List<Problem> problems() {
+        return problems;
+    }
+
+    /** Waits for a running poll, so that the caller can then wipe the secret. */
+    @Override
+    public final synchronized void close() {
+        closed.countDown();
+    }
+}

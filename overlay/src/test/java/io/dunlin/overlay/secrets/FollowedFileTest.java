@@ -1,0 +1,108 @@
+package io.dunlin.overlay.secrets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FollowedFileTest {
+    private static final String OLD = "A".repeat(43) + "=";
+    private static final String NEW = "Q".repeat(43) + "=";
+
+    private final KeyRing ring = KeyRing.of(new byte[32]);
+    private final List<String> reports = new ArrayList<>();
+    private final Path file;
+    private final FollowedKeys keys;
+    private long nanos;
+
+    FollowedFileTest(@TempDir Path directory) throws IOException {
+        file = Files.createTempFile(directory, "secret", "");
+        keys = new FollowedKeys(file, ring, () -> nanos, reports::add);
+    }
+
+    private void change(FollowedFile follower, String... lines) throws IOException {
+        Files.write(file, List.of(lines));
+        follower.poll();
+        follower.poll();
+    }
+
+    private List<String> installed() {
+        return ring.keys().stream().map(key -> Base64.getEncoder().encodeToString(key.getEncoded())).toList();
+    }
+
+    @Test
+    void theRingFollowsEachStepOfARotation() throws IOException {
+        for (List<String> step : List.of(List.of(OLD), List.of(OLD, NEW), List.of(NEW, OLD), List.of(NEW))) {
+            change(keys, String.join("\n", step));
+            assertThat(installed()).isEqualTo(step);
+        }
+        assertThat(reports).hasSize(3).endsWith("key file " + file + " has changed: using key " + ring.primary().fingerprint());
+    }
+
+    @Test
+    void aReplacedPrimaryKeyIsAcceptedUntilTheGracePeriodEnds() throws IOException {
+        change(keys, NEW);
+        nanos += FollowedKeys.GRACE.toNanos() - 1;
+        change(keys, "# This change does not extend the period.", NEW);
+        assertThat(installed()).containsExactly(NEW, OLD);
+        nanos++;
+        keys.poll();
+        assertThat(installed()).containsExactly(NEW);
+    }
+
+    @Test
+    void aKeyThatReturnsToTheFileStays() throws IOException {
+        change(keys, NEW);
+        change(keys, NEW, OLD);
+        nanos += FollowedKeys.GRACE.toNanos();
+        keys.poll();
+        assertThat(installed()).containsExactly(NEW, OLD);
+    }
+
+    @Test
+    void aHalfWrittenKeyIsNotUsed() throws IOException {
+        Files.writeString(file, NEW.substring(0, 32));
+        keys.poll();
+        assertThat(installed()).containsExactly(OLD);
+    }
+
+    @Test
+    void aBrokenFileChangesNothingAndIsAProblemUntilItIsRepaired() throws IOException {
+        String tooMany = IntStream.range(10, 10 + KeyRing.MAX_KEYS).mapToObj(i -> i + NEW.substring(2)).collect(Collectors.joining("\n"));
+        for (String broken : List.of("", NEW + "\nnot a key", tooMany)) {
+            change(keys, broken);
+            assertThat(installed()).containsExactly(OLD);
+            assertThat(keys.problems()).extracting(Problem::kind).containsExactly(Problem.ERROR);
+            assertThat(keys.problems().toString()).doesNotContain("QQQQ");
+            change(keys, OLD);
+            assertThat(keys.problems()).isEmpty();
+        }
+        Files.delete(file);
+        keys.poll();
+        keys.poll();
+        assertThat(keys.problems().toString()).contains("does not exist");
+    }
+
+    @Test
+    void onlyAValidTokenReplacesTheCurrentOne() throws IOException {
+        String next = "SWMTKN-1-" + "1".repeat(50) + "-" + "2".repeat(25);
+        var token = new FollowedToken(file, "first", reports::add);
+        change(token, next.substring(0, 30));
+        assertThat(token.current()).isEqualTo("first");
+        assertThat(token.problems()).hasSize(1);
+        change(token, next);
+        assertThat(token.problems()).isEmpty();
+        assertThat(token.current()).isEqualTo(next);
+        assertThat(reports).singleElement().asString().doesNotContain("SWMTKN");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay.secrets;
+
+import org.jspecify.annotations.NullMarked;
