@@ -267,6 +267,7 @@
                     <attribute name="Created-By" value="Dunlin" />
                     <attribute name="Implementation-Title" value="Dunlin agent" />
                     <attribute name="Implementation-Version" value="${project.version}" />
+                    <attribute name="Main-Class" value="io.dunlin.agent.Premain" />
                     <attribute name="Premain-Class" value="io.dunlin.agent.Premain" />
                     <attribute name="Can-Retransform-Classes" value="true" />
                   </manifest>

@@ -6,7 +6,7 @@ module io.dunlin.daemon {
     requires io.dunlin.engine;
     requires io.dunlin.metrics;
     requires transitive io.dunlin.node;
-    requires io.dunlin.overlay;
+    requires transitive io.dunlin.overlay;
     requires io.dunlin.runners;
     requires io.dunlin.swarm;
     requires org.yaml.snakeyaml;

@@ -75,11 +75,7 @@ public final class AgentClassLoader extends ClassLoader {
     /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
     @SuppressWarnings("unchecked") // the launcher's declared return type
     public static void launch(String options, Instrumentation instrumentation) throws Throwable {
-        var loader = new AgentClassLoader(
-                AgentClassLoader.class.getProtectionDomain().getCodeSource().getLocation());
-        var module = new SingleModule(loader);
-        Configuration resolved = ModuleLayer.boot().configuration().resolve(module, ModuleFinder.of(), Set.of(MODULE));
-        ModuleLayer.boot().defineModules(resolved, module);
+        AgentClassLoader loader = create();
         try {
             Object callers = loader.loadClass("io.dunlin.agent.launch.Launcher")
                     .getMethod("launch", String.class, Instrumentation.class)
@@ -88,6 +84,28 @@ public final class AgentClassLoader extends ClassLoader {
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }
+    }
+
+    /** Runs a command of {@code java -jar}, and returns its exit status. */
+    public static int run(List<String> arguments) throws Throwable {
+        AgentClassLoader loader = create();
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            return (int) loader.loadClass("io.dunlin.agent.launch.DiagnosticCommand")
+                    .getMethod("run", List.class)
+                    .invoke(null, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause() == null ? e : e.getCause();
+        }
+    }
+
+    private static AgentClassLoader create() throws IOException, URISyntaxException {
+        var loader = new AgentClassLoader(
+                AgentClassLoader.class.getProtectionDomain().getCodeSource().getLocation());
+        var module = new SingleModule(loader);
+        Configuration resolved = ModuleLayer.boot().configuration().resolve(module, ModuleFinder.of(), Set.of(MODULE));
+        ModuleLayer.boot().defineModules(resolved, module);
+        return loader;
     }
 
     /** Looks in the jar first if it has the package, because a miss in the parent costs an exception for each class. */

@@ -1,9 +1,15 @@
 package io.dunlin.agent;
 
+import java.io.File;
+import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 
 /**
  * The agent's entry point. This class is compiled for Java 8 (see agent/pom.xml), so that an outdated JVM prints one
@@ -28,16 +34,11 @@ public final class Premain {
     /** Returns when the JVM is on the overlay, or exits. An exception from this method would abort the JVM. */
     public static void premain(String flag, Instrumentation instrumentation) {
         String options = flag == null ? "" : flag;
-        String version = System.getProperty("java.specification.version", "unknown");
-        if (isInherited() && isTool()) {
+        if (isInherited() && (isTool() || isOwnCommand())) {
             return;
         }
-        if (!isSupported(version)) {
-            exit(
-                    BAD_INPUT,
-                    "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
-                            + System.getProperty("java.home") + "); in a checkout, tools/fetch-jdk downloads one");
-        } else if (FIRST_OPTIONS.isEmpty()) {
+        requireSupportedJava();
+        if (FIRST_OPTIONS.isEmpty()) {
             FIRST_OPTIONS.add(options);
             launch(options, instrumentation);
         } else if (FIRST_OPTIONS.contains(options)) {
@@ -47,6 +48,30 @@ public final class Premain {
                     BAD_INPUT,
                     "the agent is given twice with different options: keep one -javaagent flag"
                             + " (also check JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS)");
+        }
+    }
+
+    /** Runs {@code status} or {@code explain}. */
+    public static void main(String[] arguments) {
+        requireSupportedJava();
+        try {
+            System.exit((Integer) Class.forName("io.dunlin.agent.AgentClassLoader")
+                    .getMethod("run", List.class)
+                    .invoke(null, Arrays.asList(arguments)));
+        } catch (InvocationTargetException e) {
+            exit(FAILED, "the command has failed: " + e.getCause());
+        } catch (ReflectiveOperationException | LinkageError e) {
+            exit(FAILED, "the agent's jar is damaged: " + e);
+        }
+    }
+
+    private static void requireSupportedJava() {
+        String version = System.getProperty("java.specification.version", "unknown");
+        if (!isSupported(version)) {
+            exit(
+                    BAD_INPUT,
+                    "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
+                            + System.getProperty("java.home") + "); in a checkout, tools/fetch-jdk downloads one");
         }
     }
 
@@ -76,6 +101,20 @@ public final class Premain {
         }
         String module = System.getProperty("jdk.module.main", "");
         return module.startsWith("jdk.") || module.startsWith("java.") ? !main.matches(JDK_PROGRAMS) : main.matches(TOOLS);
+    }
+
+    /** Returns whether {@code java -jar} runs this jar, or a copy of it under any name. */
+    private static boolean isOwnCommand() {
+        String path = System.getProperty("java.class.path", "");
+        if (!System.getProperty("sun.java.command", "").startsWith(path) || !new File(path).isFile()) {
+            return false;
+        }
+        try (JarFile jar = new JarFile(path, false)) {
+            Manifest manifest = jar.getManifest();
+            return manifest != null && Premain.class.getName().equals(manifest.getMainAttributes().getValue("Main-Class"));
+        } catch (IOException e) {
+            return false; // The launcher reports a jar that it cannot read.
+        }
     }
 
     private static boolean isSupported(String version) {

@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Duration;

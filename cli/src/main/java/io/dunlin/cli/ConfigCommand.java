@@ -2,13 +2,13 @@ package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.cli.output.Table;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.request.ConfigRequests.CreateConfig;
 import io.dunlin.daemon.api.request.ConfigRequests.ListConfigs;
 import io.dunlin.daemon.api.request.ConfigRequests.RemoveConfig;
 import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.text.Table;
 import io.dunlin.swarm.StoredConfig;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
 import io.dunlin.daemon.api.spec.EndpointJson;
+import io.dunlin.daemon.text.NetworkText;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.overlay.input.BadInput;

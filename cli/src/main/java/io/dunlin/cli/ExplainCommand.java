@@ -6,9 +6,9 @@ import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NodeRequests.Explain;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.ExplainText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,15 +52,7 @@ final class ExplainCommand extends ClientCommand {
     Output execute(ControlClient node) throws IOException {
         ExplainReply reply = ask(node);
         isReachable = reply.verdict().equals(ExplainReply.REACHABLE);
-        var lines = new ArrayList<String>();
-        for (ExplainReply.Step step : reply.steps()) {
-            lines.add(String.format("%-14s  %-9s  %s", step.stage().replace('-', ' '), step.status(), step.detail()));
-        }
-        lines.add(reply.verdict() + (reply.cause() == null ? "" : ": " + reply.cause()));
-        if (reply.remedy() != null) {
-            lines.add("fix: " + reply.remedy());
-        }
-        return new Output(reply, lines);
+        return new Output(reply, ExplainText.lines(reply));
     }
 
     /** Sends the request. If it is rejected, and the node does not know the network, names those that it knows. */

@@ -5,6 +5,7 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetEngineApi;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.linux.Linux;

@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PoolsReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetPools;
 import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
+import io.dunlin.daemon.text.NetworkText;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Command.RequestSubnet;

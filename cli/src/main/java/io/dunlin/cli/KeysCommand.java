@@ -1,11 +1,11 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetKeys;
 import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
 import io.dunlin.daemon.api.request.NodeRequests.RotateKeys;
+import io.dunlin.daemon.text.NetworkText;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

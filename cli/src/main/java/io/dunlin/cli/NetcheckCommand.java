@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.PathText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.request.NodeRequests.Netcheck;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.PathText;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

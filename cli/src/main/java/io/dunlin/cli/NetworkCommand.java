@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
@@ -8,6 +7,7 @@ import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.text.NetworkText;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.overlay.input.BadInput;

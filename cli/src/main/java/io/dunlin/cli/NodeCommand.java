@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
 import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
 import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
 import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.text.SwarmText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

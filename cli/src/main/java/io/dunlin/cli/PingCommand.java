@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
 import io.dunlin.daemon.api.request.NodeRequests.Ping;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.SecretRequests.CreateSecret;
 import io.dunlin.daemon.api.request.SecretRequests.ListSecrets;
 import io.dunlin.daemon.api.request.SecretRequests.RemoveSecret;
+import io.dunlin.daemon.text.SwarmText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.swarm.SwarmSecret;

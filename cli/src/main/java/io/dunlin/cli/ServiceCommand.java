@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.ServiceText;
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.daemon.api.client.ControlClient;
@@ -10,6 +9,7 @@ import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.ServiceText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.swarm.spec.Durations;

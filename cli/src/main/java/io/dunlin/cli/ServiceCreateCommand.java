@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.ServiceText;
 import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.cli.service.Convergence;
 import io.dunlin.cli.service.EnvFile;
@@ -16,6 +15,7 @@ import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
 import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskWorkload;
+import io.dunlin.daemon.text.ServiceText;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;

@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
 import io.dunlin.daemon.api.spec.LogTimes;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Clock;

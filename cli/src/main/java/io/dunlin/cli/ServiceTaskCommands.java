@@ -1,7 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.ServiceText;
-import io.dunlin.cli.output.TaskText;
 import io.dunlin.cli.service.Convergence;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
@@ -10,6 +8,8 @@ import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.text.ServiceText;
+import io.dunlin.daemon.text.TaskText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.SwarmTask;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.StatsReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
+import io.dunlin.daemon.text.NetworkText;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;

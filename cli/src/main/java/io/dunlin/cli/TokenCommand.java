@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TokensReply;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
 import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
 import io.dunlin.daemon.api.request.TokenRequests.RemoveToken;
+import io.dunlin.daemon.text.SwarmText;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;

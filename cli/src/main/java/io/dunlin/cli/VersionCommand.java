@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.JsonText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.text.StatusText;
 import io.dunlin.node.Problem;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ class StatusCommandTest {
                         new Problem(Problem.WAITING, "endpoint web.2 of backend", "process 7 does not run"),
                         new Problem(Problem.NODE, "node long-name", "down")));
 
-        assertThat(StatusCommand.lines(status)).containsExactly("""
+        assertThat(StatusText.lines(status)).containsExactly("""
                 node host1, data path 192.168.39.1 port 4789, 2 problems
                   endpoint web.2 of backend: process 7 does not run
                   node long-name: down
@@ -115,7 +116,7 @@ class StatusCommandTest {
         var status = new StatusReply(
                 "host1", "", null, null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
 
-        assertThat(StatusCommand.lines(status))
+        assertThat(StatusText.lines(status))
                 .hasSize(25)
                 .startsWith("node host1, data path , everything is up", "no known peers")
                 .endsWith("  and 280 more (use --json to list all)");

@@ -59,4 +59,9 @@ class IgnoredSettingsTest {
         assertThat(IgnoredSettings.find("key-file=k", environment, Set.of("dunlin.task", "dunlin", "user.name")))
                 .isEmpty();
     }
+
+    @Test
+    void aVariableForMetricsPointsToTheStatusPort() {
+        assertThat(IgnoredSettings.find("", Map.of("DUNLIN_METRICS", "9464"), Set.of())).singleElement().asString().contains("DUNLIN_STATUS_PORT");
+    }
 }

@@ -2,10 +2,10 @@ package io.dunlin.cli.demo;
 
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
-import io.dunlin.cli.output.ServiceText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.text.ServiceText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.FlowsReply.Flow;
 import io.dunlin.daemon.api.reply.FlowsReply.Party;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
+import io.dunlin.daemon.text.Table;
+import io.dunlin.daemon.text.TaskText;
 import io.dunlin.node.FlowVerdict;
 import java.time.Duration;
 import java.time.Instant;

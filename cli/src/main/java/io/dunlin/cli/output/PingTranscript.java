@@ -2,6 +2,7 @@ package io.dunlin.cli.output;
 
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
+import io.dunlin.daemon.text.PathText;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
+import io.dunlin.daemon.text.PathText;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,6 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Locates the control sockets of nodes. */
@@ -35,6 +34,8 @@ public final class ControlPath {
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
+    private static final List<Path> SPARE_PARENTS = List.of(Path.of("/tmp"), Path.of("/dev/shm"));
+
     private ControlPath() {}
 
     /** Returns the default path of a node's socket: {@code ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock}. */
@@ -50,7 +51,8 @@ public final class ControlPath {
 
     /**
      * Returns a path at which this user can create a node's socket. That is the default path if its directory is
-     * writable. Otherwise, as for a service without {@code XDG_RUNTIME_DIR}, it is in {@code /tmp/dunlin-UID}.
+     * writable. Otherwise, as for a service without {@code XDG_RUNTIME_DIR}, it is in {@code /tmp/dunlin-UID}, or else in
+     * {@code /dev/shm/dunlin-UID}, which is writable even in a container with a read-only root.
      *
      * @throws IOException if that directory cannot be created either, or belongs to someone else
      */
@@ -59,7 +61,11 @@ public final class ControlPath {
         if (Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
             return of(name, environment);
         }
-        Path spare = spareDirectory();
+        Path spare = spareDirectory(SPARE_PARENTS.stream()
+                .filter(Files::isWritable)
+                .findFirst()
+                .orElseThrow(() -> new IOException("none of " + directory + " and " + SPARE_PARENTS
+                        + " is writable: set XDG_RUNTIME_DIR to a writable directory")));
         try {
             Files.createDirectory(spare, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         } catch (FileAlreadyExistsException _) {
@@ -72,17 +78,23 @@ public final class ControlPath {
         return spare.resolve(name + ".sock");
     }
 
-    /** Returns the second directory that {@link #writable} uses, if it exists and no other user can write to it. */
-    public static Optional<Path> existingSpareDirectory() throws IOException {
-        Path spare = spareDirectory();
-        return Files.exists(spare) && isPrivate(spare) ? Optional.of(spare) : Optional.empty();
+    /** Returns the other directories that {@link #writable} uses, if they exist and no other user can write to them. */
+    public static List<Path> existingSpareDirectories() throws IOException {
+        var existing = new ArrayList<Path>();
+        for (Path parent : SPARE_PARENTS) {
+            Path spare = spareDirectory(parent);
+            if (Files.exists(spare) && isPrivate(spare)) {
+                existing.add(spare);
+            }
+        }
+        return existing;
     }
 
     /** The directory does not depend on {@code java.io.tmpdir}, which differs between the JVM and the command. */
-    private static Path spareDirectory() throws IOException {
+    private static Path spareDirectory(Path parent) throws IOException {
         Path self = Path.of("/proc/self");
         Object user = Files.exists(self) ? Files.getAttribute(self, "unix:uid") : System.getProperty("user.name");
-        return Path.of("/tmp", "dunlin-" + user);
+        return parent.resolve("dunlin-" + user);
     }
 
     private static boolean isPrivate(Path directory) throws IOException {

@@ -5,6 +5,7 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.Reachability.Port;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
@@ -349,7 +350,7 @@ public final class NodeTraversal implements PathAgent.Node {
 
     synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
         if (check.state() == io.dunlin.gossip.routing.Reachability.State.OUTBOUND_ONLY) {
-            becomeOutboundOnly(check.reason());
+            becomeOutboundOnly(check);
         }
         String next = check.state() == io.dunlin.gossip.routing.Reachability.State.UNREACHABLE ? check.reason() : "";
         if (!next.isEmpty() && !next.equals(warning)) {
@@ -358,7 +359,7 @@ public final class NodeTraversal implements PathAgent.Node {
         warning = next;
     }
 
-    private void becomeOutboundOnly(String reason) {
+    private void becomeOutboundOnly(io.dunlin.gossip.routing.Reachability check) {
         if (isOutboundOnly) {
             return;
         }
@@ -367,7 +368,14 @@ public final class NodeTraversal implements PathAgent.Node {
         prober.stopWatchingAddress();
         announce();
         refreshAgent();
-        LOG.info("node {}: joining as an outbound-only node, because {}", env.name(), reason);
+        String line = "node " + env.name() + ": joining as an outbound-only node, because " + check.reason();
+        // It is normal that a host admits nothing. One that admits only some of the ports is misconfigured.
+        if (List.of(check.gossipTcp(), check.gossipUdp(), check.dataPath()).contains(Port.OPEN)) {
+            LOG.warn("{}; it depends on other members until that is allowed{}", line,
+                    check.dataPath() == Port.BLOCKED ? ", or all members use another data-path-port" : "");
+        } else {
+            LOG.info("{}", line);
+        }
     }
 
     /** Called when a link has opened or closed, or the home nodes of any member have changed. Must not block. */

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -88,6 +89,10 @@ public final class Puppet {
                     }
                     run("upload " + host);
                 }));
+                yield "registered";
+            }
+            case "hang-on-exit" -> {
+                Runtime.getRuntime().addShutdownHook(new Thread(new Semaphore(0)::acquireUninterruptibly));
                 yield "registered";
             }
             case "read-forever" -> readForever(host);

@@ -1,4 +1,4 @@
-package io.dunlin.cli.output;
+package io.dunlin.daemon.text;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.dunlin.cli.output;
+package io.dunlin.daemon.text;
 
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.KeysReply;

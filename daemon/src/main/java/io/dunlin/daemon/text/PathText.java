@@ -1,4 +1,4 @@
-package io.dunlin.cli.output;
+package io.dunlin.daemon.text;
 
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.PathReply;

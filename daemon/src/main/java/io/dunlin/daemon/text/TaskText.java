@@ -1,7 +1,8 @@
-package io.dunlin.cli.output;
+package io.dunlin.daemon.text;
 
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.ipam.Policy;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.UpdatePolicy;
@@ -63,7 +64,7 @@ public final class TaskText {
         return task.failures() > 1 ? task.why() + " (" + count + ")" : task.why();
     }
 
-    static String ago(long millis) {
+    public static String ago(long millis) {
         Duration age = Duration.ofMillis(Math.max(0, millis));
         if (age.toSeconds() < 60) {
             return age.toSeconds() + " s ago";

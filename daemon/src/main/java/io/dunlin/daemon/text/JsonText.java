@@ -1,4 +1,4 @@
-package io.dunlin.cli;
+package io.dunlin.daemon.text;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -9,16 +9,16 @@ import io.dunlin.overlay.input.OneLine;
  * Formats JSON output, escaping characters that a terminal would interpret. This is a separate class so that commands
  * load Jackson only when they need it.
  */
-final class JsonText {
+public final class JsonText {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private JsonText() {}
 
-    static String line(Object value) throws JsonProcessingException {
+    public static String line(Object value) throws JsonProcessingException {
         return OneLine.json(JSON.writeValueAsString(value));
     }
 
-    static String indented(Object value) throws JsonProcessingException {
+    public static String indented(Object value) throws JsonProcessingException {
         return OneLine.json(
                 JSON.writer().with(SerializationFeature.INDENT_OUTPUT).writeValueAsString(value));
     }

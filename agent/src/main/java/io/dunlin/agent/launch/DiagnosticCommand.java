@@ -1,0 +1,105 @@
+package io.dunlin.agent.launch;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.client.NodeSelection;
+import io.dunlin.daemon.api.reply.ExplainReply;
+import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.request.NodeRequests.Explain;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.text.ExplainText;
+import io.dunlin.daemon.text.JsonText;
+import io.dunlin.daemon.text.StatusText;
+import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.ipam.Usage;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.OneLine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code java -jar dunlin-agent.jar}: the commands {@code status} and {@code explain}, for a container that has only a JRE. */
+public final class DiagnosticCommand {
+    private static final String USAGE = """
+            Usage: java -jar dunlin-agent.jar status [--check] [OPTIONS]
+                   java -jar dunlin-agent.jar explain NAME:PORT[/udp] [OPTIONS]
+            Queries a JVM of this user that runs with -javaagent:dunlin-agent.jar.
+              --check          Print only the problems, and exit with 1 if there are any.
+              --json           Print the result as JSON.
+              --node NAME      Select the JVM by name, if several are running.
+              --control PATH   Select the JVM by its control socket.
+            """;
+
+    private final List<String> words;
+    private final boolean isJson;
+    private final Optional<String> node;
+    private final Optional<Path> control;
+
+    private DiagnosticCommand(List<String> arguments) {
+        words = new ArrayList<>(arguments);
+        isJson = words.remove("--json");
+        node = removeOption(words, "--node");
+        control = removeOption(words, "--control").map(Path::of);
+    }
+
+    /** Runs a command, and returns its exit status. */
+    public static int run(List<String> arguments) {
+        if (arguments.isEmpty() || arguments.contains("--help") || arguments.contains("-h")) {
+            System.out.print(USAGE);
+            return arguments.isEmpty() ? ExitCode.BAD_INPUT : ExitCode.OK;
+        }
+        try {
+            return new DiagnosticCommand(arguments).succeeds() ? ExitCode.OK : ExitCode.FAILED;
+        } catch (BadInput | IOException e) {
+            Console.fatal(OneLine.of(e));
+            return e instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
+        }
+    }
+
+    private static Optional<String> removeOption(List<String> words, String option) {
+        int index = words.indexOf(option);
+        if (index < 0) {
+            return Optional.empty();
+        }
+        if (index == words.size() - 1) {
+            throw new BadInput(option + " needs a value: see --help");
+        }
+        words.remove(index);
+        return Optional.of(words.remove(index));
+    }
+
+    private boolean succeeds() throws IOException {
+        boolean isCheck = words.equals(List.of("status", "--check"));
+        if (isCheck || words.equals(List.of("status"))) {
+            StatusReply status = ask(new GetStatus());
+            print(status, isCheck ? StatusText.health(status) : StatusText.lines(status));
+            return !isCheck || status.problems().isEmpty();
+        }
+        if (words.size() == 2 && words.getFirst().equals("explain")) {
+            ExplainReply reply = ask(new Explain(words.getLast(), null, null));
+            print(reply, ExplainText.lines(reply));
+            return reply.verdict().equals(ExplainReply.REACHABLE);
+        }
+        throw new BadInput("invalid command \"" + String.join(" ", words)
+                + "\": expected \"status\" or \"explain NAME:PORT\" (see --help)");
+    }
+
+    private <R> R ask(Request<R> request) throws IOException {
+        Path socket = NodeSelection.socket(node, control, "run this in the JVM's container once it has joined");
+        try (var client = ControlClient.connect(socket)) {
+            return client.send(request);
+        }
+    }
+
+    private void print(Object reply, List<String> lines) throws IOException {
+        if (isJson) {
+            System.out.println(JsonText.indented(reply));
+        } else {
+            lines.forEach(line -> System.out.println(PrintableText.of(line)));
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Formats the replies of the control API for people. The command line and the agent's jar print the same text. */
+@NullMarked
+package io.dunlin.daemon.text;
+
+import org.jspecify.annotations.NullMarked;
