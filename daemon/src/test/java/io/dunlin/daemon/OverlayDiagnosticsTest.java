@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class OverlayDiagnosticsTest {
-    private static final InetSocketAddress PORT = new InetSocketAddress("127.0.179.1", 9464);
+    private static final InetSocketAddress PORT = new InetSocketAddress("127.0.183.1", 9464);
 
     private static Overlay.Builder program() {
         return Overlay.named("diagnosed-" + ProcessHandle.current().pid())
