@@ -33,7 +33,7 @@ public final class Table {
     private static String line(String[] row, int[] widths) {
         var line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-            line.append(row[i]).repeat(' ', widths[i] - row[i].length()).append(GAP);
+            line.append(row[i]).append(" ".repeat(widths[i] - row[i].length())).append(GAP);
         }
         return line.toString().stripTrailing();
     }
