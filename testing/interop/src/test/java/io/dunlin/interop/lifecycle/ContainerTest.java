@@ -113,7 +113,7 @@ class ContainerTest {
         assertThat(web.output()).contains("dunlin: web is").doesNotContain("dunlin: warning");
 
         user.addAll(0, List.of("nsenter", "--mount", "--net", "--target", Long.toString(web.pid())));
-        assertThat(exec(user, "java", "-jar", jar, "status").awaitSuccess()).contains("node web", "everything is up", "ENDPOINT");
+        assertThat(exec(user, "java", "--limit-modules=java.instrument", "-jar", jar, "status").awaitSuccess()).contains("node web", "everything is up", "ENDPOINT");
         assertThat(exec(user, "java", "-jar", jar, "explain", "web:8080", "--json").awaitSuccess()).contains("\"reachable\"");
         Child closed = exec(user, "java", "-jar", jar, "explain", "web:81");
         assertThat(closed.awaitExit()).isEqualTo(1);
