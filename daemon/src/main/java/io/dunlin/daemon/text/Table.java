@@ -1,4 +1,4 @@
-package io.dunlin.cli.output;
+package io.dunlin.daemon.text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Table {
     private static String line(String[] row, int[] widths) {
         var line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-            line.append(row[i]).repeat(' ', widths[i] - row[i].length()).append(GAP);
+            line.append(row[i]).append(" ".repeat(widths[i] - row[i].length())).append(GAP);
         }
         return line.toString().stripTrailing();
     }
