@@ -113,6 +113,9 @@ class AddressConflictTest {
             assertThatThrownBy(() -> client.socketFactory().createSocket(cached, PORT))
                     .isInstanceOf(NoRouteToHostException.class)
                     .hasMessageContaining("10.7.0.3 no longer belongs to web.net");
+            var inDomain = InetAddress.getByAddress("web.shop.svc", cached.getAddress());
+            assertThatThrownBy(() -> client.socketFactory().createSocket(inDomain, PORT))
+                    .hasMessageContaining("10.7.0.3 no longer belongs to web.shop.svc");
             connect(client, db).close();
             client.socketFactory().createSocket("10.7.0.3", PORT).close();
         }

@@ -30,13 +30,13 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final Thread watcher;
 
     /** Starts to watch the network's names. */
-    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall) {
+    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall, NamePolicy policy) {
         this.network = network;
         this.endpoint = endpoint;
         this.sockets = endpoint.socketHost();
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
-        this.names = new OverlayNames(network.spec().name(), network.services()::zone);
+        this.names = new OverlayNames(network.spec().name(), policy, network.services()::zone);
         this.watcher =
                 Thread.ofPlatform().daemon().name("dunlin-endpoint-monitor").start(RestartingLoop.of(this::watch));
     }
@@ -120,6 +120,14 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     public Optional<List<InetAddress>> lookup(String name) {
         return names.lookup(name)
                 .map(found -> found.stream().map(IpAddress::toInetAddress).toList());
+    }
+
+    /** Replaces a Kubernetes name in {@code HOST:PORT} with the overlay's, which is the only one that the node knows. */
+    public String translate(String target) {
+        int colon = Math.max(0, target.indexOf(':'));
+        return names.translate(target.substring(0, colon))
+                .map(name -> name + target.substring(colon))
+                .orElse(target);
     }
 
     @Override

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * Decides which names belong to the overlay, and resolves them from the network's DNS zone.
  *
  * <p>A name stays the overlay's while its owner is down. Otherwise the host's DNS could answer in its place, and the
- * application would send in plaintext to an unrelated host. That applies to names that are qualified with the network, and to
- * the unqualified names that this JVM has seen. Thread-safe.
+ * application would send in plaintext to an unrelated host. That applies to names that are qualified with the network, to
+ * the unqualified names that this JVM has seen, and to those that the {@link NamePolicy} declares. Thread-safe.
  */
 final class OverlayNames {
     /** The limit on remembered names. The one that was least recently seen or resolved is forgotten first. */
@@ -25,7 +25,10 @@ final class OverlayNames {
     /** The usual forms of a name: {@code web}, {@code tasks.web}, and a replica such as {@code web.1}. */
     private static final Pattern WORKLOAD = Pattern.compile("(tasks\\.)?[^.]+(\\.\\d+)?");
 
+    private static final String TASKS = "tasks.";
+
     private final String suffix;
+    private final NamePolicy policy;
     private final Supplier<Optional<Zone>> zone;
     private final SequencedSet<String> seen = new LinkedHashSet<>(); // guarded by itself
 
@@ -34,14 +37,35 @@ final class OverlayNames {
      *
      * @param zone returns the current zone, or empty once the network is closed
      */
-    OverlayNames(String network, Supplier<Optional<Zone>> zone) {
+    OverlayNames(String network, NamePolicy policy, Supplier<Optional<Zone>> zone) {
         this.suffix = "." + normalize(network);
+        this.policy = policy;
         this.zone = zone;
     }
 
     /** Returns the addresses of an overlay name, which may be none, or empty if the name is not the overlay's. */
     Optional<List<IpAddress>> lookup(String host) {
-        String name = normalize(host);
+        Optional<String> translated = translate(host);
+        return translated.isEmpty()
+                ? find(normalize(host))
+                : Optional.of(find(translated.get()).orElse(List.of()));
+    }
+
+    /** Returns the overlay's name for a Kubernetes name, or empty if the host name is no such name. */
+    Optional<String> translate(String host) {
+        return policy.translate(normalize(host), this::isOnOverlay);
+    }
+
+    /** Asks the zone last, because each lookup there rotates the name's addresses. */
+    private boolean isOnOverlay(String name) {
+        return isDeclared(name) || refresh(name) || find(name).isPresent();
+    }
+
+    private boolean isDeclared(String name) {
+        return policy.declared().contains(name.startsWith(TASKS) ? name.substring(TASKS.length()) : name);
+    }
+
+    private Optional<List<IpAddress>> find(String name) {
         if (name.equals("localhost")) {
             return Optional.empty();
         }
@@ -50,12 +74,16 @@ final class OverlayNames {
             add(name);
             return found;
         }
-        return isQualified(name) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
+        return isQualified(name) || isDeclared(name) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
     }
 
-    /** A network may be called like a real domain, such as "internal" or "dev", whose longer names stay the host's. */
+    /**
+     * A network may be called like a real domain, such as "internal" or "dev", whose longer names stay the host's. If it is
+     * called like the Kubernetes namespace, so do the other Services there.
+     */
     private boolean isQualified(String name) {
         return name.endsWith(suffix)
+                && !policy.isDomain(suffix.substring(1))
                 && WORKLOAD.matcher(name)
                         .region(0, name.length() - suffix.length())
                         .matches();
@@ -89,7 +117,7 @@ final class OverlayNames {
     void rememberService(String name) {
         String served = shortest(name);
         add(served);
-        add("tasks." + served);
+        add(TASKS + served);
     }
 
     private void add(String name) {

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A private program sends nothing to another member's host, nor to a group or broadcast address, which reach those
  *       hosts too. Datagrams from an open port are exempt, because a load balancer may run on a member's host.
  *   <li>Any other program on an encrypted network may talk to a member's host, but that is reported as a problem.
+ *   <li>A client from a member's host on an open port causes a warning. It may be a load balancer on that host, or the
+ *       member itself, which cannot see where a translated address such as a ClusterIP leads.
  * </ol>
  *
  * <p>Each kind of incident is reported once, because any client can cause any number of them.
@@ -40,7 +42,8 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
         CLOSED_PORT,
         NO_RULE,
         REFUSED_DESTINATION,
-        CLEAR_TEXT
+        CLEAR_TEXT,
+        MEMBER_ON_OPEN_PORT
     }
 
     private final HostPolicy policy;
@@ -131,6 +134,12 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
             }
             return false;
         }
+        String member = members == null ? null : members.memberAt(client);
+        if (member != null && isOpen(port) && isFirst(Incident.MEMBER_ON_OPEN_PORT)) {
+            warnings.accept("a client from " + client.getHostAddress() + ", the host of node " + member
+                    + ", arrived on host-port " + port + " in clear text, where access rules see it as outside:"
+                    + " if it is that member, give it an overlay name to call, or kubernetes-domain and overlay-name");
+        }
         if (!rules.admit(protocol, port, client)) {
             if (isFirst(Incident.NO_RULE)) {
                 warnings.accept(describeRefusal(port, client) + ", because no access rule allows it:"
@@ -138,8 +147,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
             }
             return false;
         }
-        String member = members == null || isOpen(port) ? null : members.memberAt(client);
-        if (member != null && isFirst(Incident.CLEAR_TEXT)) {
+        if (member != null && !isOpen(port) && isFirst(Incident.CLEAR_TEXT)) {
             reportClearText("received traffic on port " + port + " from " + client.getHostAddress(), member);
         }
         return true;

@@ -114,7 +114,7 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall);
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names());
         started.own(overlay::close);
         openControl(started, parts, wanted);
         started.awaitPeers(parts);

@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.gossip.GossipConfig;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param access the access rules of that service, and the labels of the endpoint
+ * @param names the further host names that belong to the overlay
  * @param isEncrypted whether the network must be encrypted, as it must for a private JVM
  * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
@@ -45,6 +47,7 @@ public record AgentOptions(
         List<String> join,
         Optional<String> service,
         AccessOptions access,
+        NamePolicy names,
         boolean isEncrypted,
         boolean hasMulticast,
         Optional<Path> keyFile,
@@ -73,6 +76,7 @@ public record AgentOptions(
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 AccessOptions.parse(values),
+                NameOptions.parse(values),
                 values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
                 values.isTrue(Option.MULTICAST),
                 values.one(Option.KEY_FILE, AgentOptions::secretFile),

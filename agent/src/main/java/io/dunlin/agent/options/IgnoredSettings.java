@@ -26,6 +26,8 @@ public final class IgnoredSettings {
             Option.CONFIG,
             Option.SERVICE,
             Option.ALLOW_FROM,
+            Option.KUBERNETES_DOMAIN,
+            Option.OVERLAY_NAME,
             Option.LISTEN);
 
     private IgnoredSettings() {}

@@ -11,6 +11,8 @@ enum Option {
     ALLOW_FROM("api:5432"),
     ALLOW_MODE("audit"),
     LABEL("team=ops"),
+    KUBERNETES_DOMAIN("shop.svc.cluster.local"),
+    OVERLAY_NAME("web"),
     PRIVATE("true"),
     HOST_PORT("8081"),
     ENCRYPTED("true"),
@@ -54,6 +56,6 @@ enum Option {
     }
 
     boolean isRepeatable() {
-        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL || this == HOST_PORT;
+        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL || this == HOST_PORT || this == OVERLAY_NAME;
     }
 }

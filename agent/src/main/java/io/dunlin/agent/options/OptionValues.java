@@ -77,6 +77,7 @@ final class OptionValues {
         return switch (similar) {
             case LABEL -> !name.startsWith(Option.LABEL.name());
             case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
+            case KUBERNETES_DOMAIN, OVERLAY_NAME -> similar.name().startsWith(name + "_");
             default -> false;
         };
     }

@@ -1,5 +1,6 @@
 package io.dunlin.agent.endpoint;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.NamedEndpoint;
@@ -23,7 +24,19 @@ class OverlayNamesTest {
         edit.putEndpoint("localhost", List.of(TWO));
         edit.putService("web", List.of(VIP), List.of(ONE, TWO));
     }));
-    private final OverlayNames names = new OverlayNames("Backend", () -> zone);
+    private final OverlayNames names = new OverlayNames("Backend", new NamePolicy(Optional.empty(), Set.of()), () -> zone);
+
+    private OverlayNames inNamespace(String namespace, String... declared) {
+        var policy = new NamePolicy(Optional.of(namespace + ".svc.cluster.local"), Set.of(declared));
+        return new OverlayNames("Backend", policy, () -> zone);
+    }
+
+    private void addBackend(String name, String service) {
+        zone = zone.map(before -> before.with(edit -> {
+            edit.putEndpoint(name, List.of(TWO));
+            edit.putService(service, List.of(VIP), List.of(TWO));
+        }));
+    }
 
     @Test
     void namesResolveAsInTheNetworksDns() {
@@ -110,5 +123,71 @@ class OverlayNamesTest {
         }
 
         assertThat(names.lookup("unused")).isEmpty();
+    }
+
+    @Test
+    void everyKubernetesNameOfAServiceLeadsToTheOverlayEvenAfterItIsGone() {
+        OverlayNames shop = inNamespace("shop");
+        List<String> forms = List.of("web.shop", "web.shop.svc", "WEB.shop.svc.cluster.local.");
+        forms.forEach(name -> assertThat(shop.lookup(name)).as(name).contains(List.of(VIP)));
+        forms.forEach(name -> assertThat(names.lookup(name)).as(name).isEmpty());
+
+        zone = Optional.empty();
+
+        forms.forEach(name -> assertThat(shop.lookup(name)).as(name).contains(List.of()));
+    }
+
+    @Test
+    void aDeclaredServiceAndItsPodsAreTheOverlaysBeforeTheyExist() {
+        OverlayNames shop = inNamespace("shop", "kafka");
+        List<String> domains = List.of("", ".shop", ".shop.svc", ".shop.svc.cluster.local");
+        assertThat(shop.lookup("tasks.kafka")).contains(List.of());
+        for (String domain : domains) {
+            assertThat(shop.lookup("kafka" + domain)).as(domain).contains(List.of());
+            assertThat(shop.lookup("kafka-0.kafka" + domain)).as(domain).contains(List.of());
+        }
+
+        addBackend("kafka-0", "kafka");
+
+        for (String domain : domains) {
+            assertThat(shop.lookup("kafka" + domain)).as(domain).contains(List.of(VIP));
+            assertThat(shop.lookup("kafka-0.kafka" + domain)).as(domain).contains(List.of(TWO));
+        }
+    }
+
+    @Test
+    void aServiceMayHaveTheNameOfItsNamespace() {
+        addBackend("kafka-0", "kafka");
+        OverlayNames kafka = inNamespace("kafka", "kafka");
+
+        assertThat(kafka.lookup("kafka.kafka.svc")).contains(List.of(VIP));
+        assertThat(kafka.lookup("kafka-0.kafka.kafka")).contains(List.of(TWO));
+        assertThat(kafka.lookup("kafka-1.kafka")).contains(List.of());
+        assertThat(kafka.lookup("db.kafka")).isEmpty();
+    }
+
+    @Test
+    void otherServicesStayTheHostsEvenIfTheNetworkHasTheNameOfTheNamespace() {
+        for (String name : List.of("db", "db.shop", "db-0.db.shop.svc", "web.bank", "web.bank.svc.cluster.local")) {
+            assertThat(inNamespace("shop", "web").lookup(name)).as(name).isEmpty();
+        }
+        assertThat(inNamespace("backend").lookup("db.backend")).isEmpty();
+    }
+
+    @Test
+    void aPeerCannotTakeANameOutsideTheNamespaceNorThatOfTheApiServer() {
+        addBackend("route-66", "com");
+        addBackend("example", "kubernetes");
+
+        for (String name : List.of(
+                "route-66.com",
+                "example.app",
+                "web.default.com",
+                "web.default.svc.cluster",
+                "web.default.svc.cluster.local.com",
+                "kubernetes.default",
+                "kubernetes.default.svc.cluster.local")) {
+            assertThat(inNamespace("default", "app").lookup(name)).as(name).isEmpty();
+        }
     }
 }

@@ -84,6 +84,28 @@ class AgentOptionsTest {
     }
 
     @Test
+    void theDeclaredNamesIncludeTheOwnService() {
+        AgentOptions options = AgentOptions.parse(
+                "service=Api,kubernetes-domain=Shop.svc.cluster.local.",
+                Map.of("DUNLIN_OVERLAY_NAME", "Web, kafka", "DUNLIN_KUBERNETES", "unrelated"));
+
+        assertThat(options.names().domain()).contains("shop.svc.cluster.local");
+        assertThat(options.names().declared()).containsExactlyInAnyOrder("api", "web", "kafka");
+    }
+
+    @Test
+    void aNameOrDomainThatWouldProtectTooLittleIsRefused() {
+        for (String wrong : List.of("shop", "svc.cluster.local", "$(NAMESPACE).svc.cluster.local")) {
+            assertThatThrownBy(() -> AgentOptions.parse("kubernetes-domain=" + wrong, Map.of()))
+                    .hasMessageContaining("expected NAMESPACE.svc.CLUSTER_DOMAIN");
+        }
+        assertThatThrownBy(() -> AgentOptions.parse("overlay-name=web.shop", Map.of()))
+                .hasMessageContaining("without dots");
+        assertThatThrownBy(() -> AgentOptions.parse("", Map.of("DUNLIN_OVERLAY_NAMES", "web")))
+                .hasMessageContaining("did you mean DUNLIN_OVERLAY_NAME?");
+    }
+
+    @Test
     void rulesAndLabelsAreRepeatable() {
         AgentOptions flag = AgentOptions.parse(
                 "service=db,allow-from=api:5432,allow-from=label=team=ops,allow-mode=audit,label=tier=data,label=canary,multicast",

@@ -42,13 +42,18 @@ public final class DialedNames {
     }
 
     boolean hasLost(String host, IpAddress address) {
-        return readingsOf(host).stream().anyMatch(name -> holders.hasLost(name, address));
+        List<NameInNetwork> readings = readingsOf(host);
+        return readings.stream().anyMatch(name -> holders.hasHeld(name, address))
+                ? readings.stream().anyMatch(name -> holders.hasLost(name, address))
+                : holders.hasLost(firstLabelOf(host), address);
     }
 
     /** Explains a failed connection if the name is not the network's, but its address is. */
     Optional<String> overlap(String host, IpAddress address) {
         Optional<Cidr> subnet = network.spec().subnetOf(address);
-        if (subnet.isEmpty() || readingsOf(host).stream().anyMatch(name -> isOurs(name, address))) {
+        if (subnet.isEmpty()
+                || holders.hasHeld(firstLabelOf(host), address)
+                || readingsOf(host).stream().anyMatch(name -> isOurs(name, address))) {
             return Optional.empty();
         }
         String detail = PrintableText.of(host) + " is not a name in network " + network.name() + ", but its address "
@@ -71,6 +76,11 @@ public final class DialedNames {
         String unqualified = without(whole, "." + network.name().toLowerCase(Locale.ROOT));
         String service = unqualified.startsWith(TASKS) ? unqualified.substring(TASKS.length()) : unqualified;
         return List.of(new NameInNetwork(network.vni(), whole), new NameInNetwork(network.vni(), service));
+    }
+
+    /** Returns the workload that a name in another domain may stand for, such as {@code web.shop.svc.cluster.local}. */
+    private NameInNetwork firstLabelOf(String host) {
+        return NameInNetwork.of(network.vni(), host.split("\\.", 2)[0]);
     }
 
     private static String without(String name, String suffix) {

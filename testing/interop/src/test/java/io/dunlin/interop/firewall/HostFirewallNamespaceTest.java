@@ -173,6 +173,21 @@ class HostFirewallNamespaceTest {
     }
 
     @Test
+    void aMemberThatArrivesOnAnOpenPortIsReportedOnce() {
+        Child server = member(first, "name=server,private,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
+        Child client = member(second, "name=client,encrypted,kubernetes-domain=shop.svc.cluster.local");
+        each("listen", server, ANY, OPEN_PORTS);
+        assertServed(stranger, first.address(), OPEN_PORTS);
+        assertServed(client, "server.shop.svc", OPEN_PORTS);
+        assertThat(warnings(server)).isEmpty();
+
+        assertServed(client, first.address(), OPEN_PORTS);
+
+        server.awaitLine("the host of node client, arrived on host-port 7020 in clear text");
+        assertThat(warnings(server)).hasSize(1);
+    }
+
+    @Test
     void aClientOnTheHostsNetworkCannotUseOverlayAddresses() {
         Child server = member(first, "name=server,encrypted,subnet=10.9.0.0/24");
         String address = server.output().replaceFirst("(?s).*server is (\\S+) .*", "$1");
