@@ -6,7 +6,7 @@ readonly CGROUP=dunlin-kubernetes-$$
 first_process=()
 
 on() { # HOST COMMAND...
-    nsenter --target "${first_process[$1]}" --net --mount --pid --uts --wd="$PWD" "${@:2}"
+    nsenter --target "${first_process[$1]}" --net --mount --pid --uts env --chdir="$PWD" "${@:2}"
 }
 
 # Starts a program in the background, without this machine's proxy settings. It logs to $work/NAME.log.

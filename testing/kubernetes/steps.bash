@@ -1,7 +1,7 @@
 # The steps and checks that the scenarios share. All run in the directory $work, and in the namespace "shop".
 # shellcheck disable=SC2154 # The caller sets $home, $here and $scenario.
 
-readonly PATIENCE_SECONDS=180
+readonly PATIENCE_SECONDS=120
 # Every request, response and record of the scenarios contains this word.
 readonly PAYLOAD=confidential
 
@@ -112,7 +112,7 @@ pods() { # APP
 
 # Prints the output of all pods whose names begin with the prefix, including deleted ones.
 logs() { # PREFIX
-    find "$work/pods" -name "$1*" -exec cat {} + | LC_ALL=C sort | cut -d' ' -f4-
+    find "$work/pods" -type f -name "$1*" -exec cat {} + | LC_ALL=C sort | cut -d' ' -f4-
 }
 
 count() { # PREFIX PATTERN

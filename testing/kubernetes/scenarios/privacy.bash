@@ -2,7 +2,7 @@
 deploy_client client
 deploy_client forbidden
 for name in client forbidden; do
-    await "$name to call a service that has no backend yet" has_logged $name 'no address on the overlay' 20
+    await "$name to call a service that has no backend yet" has_logged $name UnknownHostException 20
 done
 deploy_web_with_ingress
 await_rollout
