@@ -115,7 +115,7 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names());
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted);
         started.awaitPeers(parts);
@@ -306,7 +306,7 @@ public final class AgentNode {
         return summary;
     }
 
-    /** Stops new connections to the JVM's service from reaching it. Existing connections continue. */
+    /** Stops new connections to the JVM's service from reaching it, and waits until its listeners can close. */
     public void drainService() {
         Member current = member;
         if (current != null) {
@@ -319,7 +319,6 @@ public final class AgentNode {
         Member.Attached parts = attached;
         try {
             if (parts != null) {
-                drainService();
                 new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
             }
         } catch (InterruptedException _) {
