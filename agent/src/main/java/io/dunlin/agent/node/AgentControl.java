@@ -1,5 +1,6 @@
 package io.dunlin.agent.node;
 
+import java.util.function.UnaryOperator;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.ControlSocket;
@@ -44,6 +45,7 @@ import java.util.function.Supplier;
  * @param network the name of the JVM's network
  * @param endpoint the JVM's endpoint, with its current addresses
  * @param labels the labels of that endpoint
+ * @param targets translates a target as the application would dial it into one that the node knows
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
 record AgentControl(
@@ -54,6 +56,7 @@ record AgentControl(
         String network,
         Supplier<EndpointSpec> endpoint,
         Map<String, String> labels,
+        UnaryOperator<String> targets,
         Predicate<String> modules)
         implements SwarmHost.Node {
     /** The requests that are allowed besides queries. Any other one is refused, including those that are added later. */
@@ -122,7 +125,7 @@ record AgentControl(
     private ExplainReply explain(Explain request) throws IOException, InterruptedException {
         String from = Objects.requireNonNullElse(request.from(), endpoint.get().name());
         return new ExplainHandler(node, new LocalNetworks(reload.networks(), JoinPolicy.STATIC))
-                .explain(new Explain(request.target(), from, request.network()));
+                .explain(new Explain(targets.apply(request.target()), from, request.network()));
     }
 
     private EndpointsReply listEndpoints(ListEndpoints request) {

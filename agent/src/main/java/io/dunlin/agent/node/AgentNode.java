@@ -117,7 +117,7 @@ public final class AgentNode {
         started.own(firewall::close);
         var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
         started.own(overlay::close);
-        openControl(started, parts, wanted);
+        openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);
         summary = summarize(parts);
         return overlay;
@@ -245,7 +245,7 @@ public final class AgentNode {
         }
     }
 
-    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted) throws IOException {
+    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay) throws IOException {
         FileReload reload = Objects.requireNonNull(networks);
         NodePlan plan = reload.rules().plan();
         Optional<ControlSocket> control = new AgentControl(
@@ -258,6 +258,7 @@ public final class AgentNode {
                                 .map(parts.endpoint().spec()::service)
                                 .orElse(parts.endpoint().spec()),
                         wanted.labels(),
+                        overlay::translate,
                         modules)
                 .open(plan);
         if (control.isEmpty()) {
