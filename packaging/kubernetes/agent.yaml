@@ -31,11 +31,11 @@ spec:
           env:
             # Many images and manifests have JAVA_TOOL_OPTIONS of their own, which must not be replaced.
             - {name: JDK_JAVA_OPTIONS, value: "-javaagent:/dunlin/dunlin-agent.jar"}
-            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: DUNLIN_POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: DUNLIN_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: DUNLIN_SERVICE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['dunlin/service']"}}}
             - {name: DUNLIN_OVERLAY_NAME, valueFrom: {configMapKeyRef: {name: dunlin, key: overlay-names}}}
-            - {name: DUNLIN_KUBERNETES_DOMAIN, value: $(POD_NAMESPACE).svc.cluster.local}
+            - {name: DUNLIN_KUBERNETES_DOMAIN, value: $(DUNLIN_POD_NAMESPACE).svc.cluster.local}
             - {name: DUNLIN_PRIVATE, value: "true"}
             - {name: DUNLIN_KEY_FILE, value: /etc/dunlin/cluster.key}
             - {name: DUNLIN_JOIN, value: dunlin}
