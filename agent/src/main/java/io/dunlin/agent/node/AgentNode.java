@@ -115,9 +115,9 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, started::ignorePort);
+        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
         started.own(overlay::close);
-        openControl(started, parts, wanted);
+        openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);
         summary = summarize(parts);
         return overlay;
@@ -241,7 +241,7 @@ public final class AgentNode {
         }
     }
 
-    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted) throws IOException {
+    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay) throws IOException {
         FileReload reload = Objects.requireNonNull(networks);
         NodePlan plan = reload.rules().plan();
         Optional<ControlSocket> control = new AgentControl(
@@ -254,6 +254,7 @@ public final class AgentNode {
                                 .map(parts.endpoint().spec()::service)
                                 .orElse(parts.endpoint().spec()),
                         wanted.labels(),
+                        overlay::translate,
                         modules)
                 .open(plan);
         if (control.isEmpty()) {
