@@ -617,6 +617,20 @@ paths:
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /swarm-heartbeat:
+    post:
+      summary: "Sets the dispatcher heartbeat. A failed node keeps its tasks and its connections for three such periods"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [periodMillis]
+              properties:
+                periodMillis: {type: integer}
+      responses:
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /tokens:
     get:
       summary: "Lists the swarm's scoped tokens, or the one with the given name or ID"

@@ -16,6 +16,7 @@ gossip:
   advertise: 203.0.113.1
   keyFile: /etc/dunlin/gossip.key
   profile: lan
+  gracePeriod: 30s
   label: production
   compression: true
 relay: {enabled: true, maxPairs: 1024, maxRate: 10Gbit}

@@ -17,7 +17,8 @@ module io.dunlin.swarm {
     exports io.dunlin.swarm.service to
             io.dunlin.daemon;
     exports io.dunlin.swarm.spec to
-            io.dunlin.daemon;
+            io.dunlin.daemon,
+            io.dunlin.engine;
 
     opens io.dunlin.swarm.service to
             com.fasterxml.jackson.databind;

@@ -97,9 +97,18 @@ final class SwarmCommand extends CommandGroup {
                         "Create a new cluster with this node as its only manager, keeping the swarm's state. Use it when the quorum is permanently lost.")
         private boolean isForced;
 
+        @Mixin
+        private HeartbeatOption heartbeat = new HeartbeatOption();
+
+        @Override
+        void validate() {
+            var _ = heartbeat.period();
+        }
+
         @Override
         Output execute(ControlClient node) throws IOException {
             SwarmReply swarm = node.sendAndWait(new InitSwarm(addresses.toAddresses(), pools, maskLength, isForced));
+            heartbeat.apply(node);
             List<String> lines = withJoinInstructions(
                     "Swarm initialized: current node (" + swarm.node() + ") is now a manager.", swarm);
             lines.addAll(

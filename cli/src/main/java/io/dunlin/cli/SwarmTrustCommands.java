@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import picocli.CommandLine.Mixin;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
@@ -95,12 +96,15 @@ final class SwarmTrustCommands {
                         "Refuse nodes of version 0.3.0 and earlier, and identities that are not verified. This cannot be undone.")
         private boolean requiresVerified;
 
+        @Mixin
+        private HeartbeatOption heartbeat = new HeartbeatOption();
+
         private @Nullable Integer seconds;
 
         @Override
         void validate() {
-            if (expiry == null && !requiresVerified) {
-                throw new BadInput("nothing to update: specify --cert-expiry or --require-verified");
+            if (heartbeat.period().isEmpty() && expiry == null && !requiresVerified) {
+                throw new BadInput("nothing to update: specify --dispatcher-heartbeat, --cert-expiry or --require-verified");
             }
             seconds = expiry == null ? null : seconds("--cert-expiry", expiry);
         }
@@ -109,6 +113,7 @@ final class SwarmTrustCommands {
         Output execute(ControlClient node) throws IOException {
             // The change that cannot be undone comes last, so that an invalid validity period prevents it.
             Object reply = node.sendAndWait(new ConfigureCa(false, seconds));
+            heartbeat.apply(node);
             if (requiresVerified) {
                 reply = node.sendAndWait(new RequireVerified());
             }

@@ -113,6 +113,16 @@ final class ConflictResolver {
         }
     }
 
+    /** Asks a member for a refutation that gossip has not brought yet. It responds with {@link #correctAccuser}. */
+    void askAccused(NodeState accused) {
+        clock.schedule(profile.probeTimeout().toNanos(), () -> {
+            NodeState now = table.get(accused.name());
+            if (now != null && now.state() == State.SUSPECT) {
+                sender.sendWithoutGossip(now, roster.accusation(now));
+            }
+        });
+    }
+
     private final class AddressCheck implements PendingAcks.Waiter {
         private final NodeState known;
         private final Runnable ifAnswered;

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.wire.Message.State;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message.NodeState;
 import java.util.List;
@@ -21,6 +22,7 @@ final class Gossiper {
     /** The time of the latest round. Later rounds keep its phase, so that members do not gossip in lockstep. */
     private long roundNanos;
 
+    private long remindedNanos;
     private boolean isAsleep;
 
     Gossiper(
@@ -41,6 +43,7 @@ final class Gossiper {
     }
 
     void start() {
+        remindedNanos = clock.nanoTime();
         clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::tick);
     }
 
@@ -71,9 +74,27 @@ final class Gossiper {
             return;
         }
         List<NodeState> targets = table.random(profile.gossipNodes(), this::isGossipTarget);
+        remindTheDead(targets);
         for (NodeState target : targets) {
             if (!sender.sendGossip(target)) {
                 return;
+            }
+        }
+    }
+
+    /**
+     * Tells the dead among the targets that they are accused, once per probe interval. A member that returns from a
+     * short outage has missed that broadcast, and would stay dead until the next round of {@link Rejoin}.
+     */
+    private void remindTheDead(List<NodeState> targets) {
+        long now = clock.nanoTime();
+        if (now - remindedNanos < profile.probeInterval().toNanos()) {
+            return;
+        }
+        for (NodeState target : targets) {
+            if (target.state() == State.DEAD) {
+                remindedNanos = now;
+                sender.sendWithoutGossip(target, roster.accusation(target));
             }
         }
     }

@@ -182,6 +182,13 @@ final class Roster {
         answerOutdated(dead.from(), dead.incarnation(), known);
         switch (MergeRules.dead(known, dead, isSelf(name))) {
             case GONE -> {
+                if (isHearsay(dead)) {
+                    suspect(new Suspect(dead.incarnation(), name, dead.from()), from);
+                    if (suspicions.hasten(name) && known != null) {
+                        conflicts.get().askAccused(known);
+                    }
+                    return;
+                }
                 suspicions.cancel(name);
                 boolean left = dead.from().equals(name);
                 NodeState state = with(known, dead.incarnation(), left ? State.LEFT : State.DEAD);
@@ -193,6 +200,17 @@ final class Roster {
             case REFUTE -> refute(dead.incarnation());
             case IGNORE, ALIVE, SUSPECT, CONFIRM, CONFLICT -> {}
         }
+    }
+
+    /**
+     * Returns whether another member's verdict concerns a member that has had no time to refute it. A member that was
+     * cut off returns with such verdicts, because nobody heard its suspicions.
+     */
+    private boolean isHearsay(Dead dead) {
+        return config.lifeguard()
+                && !isSelf(dead.from())
+                && !dead.from().equals(dead.node())
+                && !suspicions.couldHaveRefuted(dead.node());
     }
 
     private void answerOutdated(String accuser, long accused, @Nullable NodeState known) {
@@ -243,7 +261,11 @@ final class Roster {
 
     /** Marks a member as suspect after a local probe failed. */
     void accuse(NodeState member) {
-        suspect(new Suspect(member.incarnation(), member.name(), config.name()), null);
+        suspect(accusation(member), null);
+    }
+
+    Suspect accusation(NodeState member) {
+        return new Suspect(member.incarnation(), member.name(), config.name());
     }
 
     /** Announces new metadata. Has no effect while this member is leaving. */

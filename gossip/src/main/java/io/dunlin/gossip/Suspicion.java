@@ -15,6 +15,7 @@ final class Suspicion {
     private final long minNanos;
     private final long maxNanos;
     private final long startNanos;
+    private boolean isHastened;
     /** The names of the members that reported this suspicion. The first report does not count as a confirmation. */
     private final Set<String> accusers = new HashSet<>();
 
@@ -50,12 +51,27 @@ final class Suspicion {
         return confirmations() < k && accusers.add(accuser);
     }
 
+    /** Returns the time by which a member that is running normally has refuted the suspicion, in nanoseconds. */
+    long refutedByNanos() {
+        return startNanos + minNanos / 2;
+    }
+
+    /** Moves the deadline to {@link #refutedByNanos}. Returns true the first time. */
+    boolean hasten() {
+        boolean isFirst = !isHastened;
+        isHastened = true;
+        return isFirst;
+    }
+
     int confirmations() {
         return accusers.size() - 1;
     }
 
     /** Returns the time at which the member will be declared dead, in nanoseconds, given the confirmations so far. */
     long deadlineNanos() {
+        if (isHastened) {
+            return refutedByNanos();
+        }
         if (k == 0) {
             return startNanos + minNanos;
         }

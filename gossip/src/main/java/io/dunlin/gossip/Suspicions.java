@@ -63,6 +63,25 @@ final class Suspicions {
         return true;
     }
 
+    /** Returns whether a member has been suspect for long enough that its refutation would have arrived. */
+    boolean couldHaveRefuted(String name) {
+        Running running = byName.get(name);
+        return running != null && clock.nanoTime() - running.suspicion.refutedByNanos() >= 0;
+    }
+
+    /**
+     * Shortens a suspicion to the time that a refutation needs, because another member's has already expired. Returns
+     * true the first time.
+     */
+    boolean hasten(String name) {
+        Running running = byName.get(name);
+        if (running == null || !running.suspicion.hasten()) {
+            return false;
+        }
+        arm(name, running, running.suspicion.deadlineNanos());
+        return true;
+    }
+
     /** Cancels the suspicion timer of a member that has refuted the suspicion, been declared dead, or left. */
     void cancel(String name) {
         Running running = byName.remove(name);

@@ -213,6 +213,8 @@ class ProtocolTest {
 
         peer.send(node, new Dead(1, "peer", "x"));
         cluster.pass(A_MOMENT);
+        assertThat(known("peer").state()).as("it may still refute the verdict").isEqualTo(State.SUSPECT);
+        cluster.pass(Duration.ofSeconds(2));
         peer.introduce(node, "peer", 9);
         cluster.pass(A_PROBE); // the old address responds to the probe
         assertThat(known("peer").state()).isEqualTo(State.DEAD);

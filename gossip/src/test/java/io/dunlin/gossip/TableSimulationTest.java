@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * gossip -am verify -Dtest=TableSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
  */
 class TableSimulationTest {
-    private static final long SEED = 1;
+    private static final long SEED = 2;
 
     private final StringBuilder table = new StringBuilder("## Tables\n" + TableExperiment.HEADER);
 

@@ -25,7 +25,8 @@ public final class NodeOptions {
             RelayOptions.DEFAULT,
             LinkOptions.DEFAULT,
             null,
-            false);
+            false,
+            Duration.ofSeconds(15));
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -39,6 +40,7 @@ public final class NodeOptions {
     private final LinkOptions links;
     private final @Nullable Path policyFile;
     private final boolean isSelfAssigning;
+    private final Duration gracePeriod;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
@@ -49,7 +51,9 @@ public final class NodeOptions {
             RelayOptions relay,
             LinkOptions links,
             @Nullable Path policyFile,
-            boolean isSelfAssigning) {
+            boolean isSelfAssigning,
+            Duration gracePeriod) {
+        this.gracePeriod = gracePeriod;
         this.isSelfAssigning = isSelfAssigning;
         this.policyFile = policyFile;
         this.ports = ports;
@@ -67,7 +71,7 @@ public final class NodeOptions {
      */
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(
-                advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+                advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -89,7 +93,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
         return new NodeOptions(
-                advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+                advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
     }
 
     /**
@@ -118,7 +122,8 @@ public final class NodeOptions {
                 relay,
                 links,
                 policyFile,
-                isSelfAssigning);
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /**
@@ -127,12 +132,32 @@ public final class NodeOptions {
      * networks that it creates have no owner. This option has no effect in a swarm.
      */
     public NodeOptions selfAssigning() {
-        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true);
+        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
     public boolean isSelfAssigning() {
         return isSelfAssigning;
+    }
+
+    /**
+     * Sets how long this node's connections through virtual IPs and published ports stay open after gossip has declared
+     * their backend's node dead. A longer period survives longer outages, but clients of a host that has lost power wait
+     * longer for their reset. The default is 15 seconds. A swarm's dispatcher heartbeat overrides it, if one is set.
+     *
+     * @throws IllegalArgumentException if the period is negative or longer than an hour
+     */
+    public NodeOptions gracePeriod(Duration period) {
+        if (period.isNegative() || period.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException("invalid grace period " + period + ": expected 0 to 1 hour");
+        }
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, period);
+    }
+
+    /** Returns how long load-balanced connections to a failed node stay open. */
+    public Duration gracePeriod() {
+        return gracePeriod;
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
@@ -146,7 +171,8 @@ public final class NodeOptions {
                 relay,
                 links,
                 policyFile,
-                isSelfAssigning);
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -165,7 +191,8 @@ public final class NodeOptions {
                 Objects.requireNonNull(limits),
                 links,
                 policyFile,
-                isSelfAssigning);
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -184,7 +211,8 @@ public final class NodeOptions {
                 relay,
                 Objects.requireNonNull(settings),
                 policyFile,
-                isSelfAssigning);
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /** Returns the settings for TCP links. */
@@ -211,7 +239,8 @@ public final class NodeOptions {
                 relay,
                 links,
                 Objects.requireNonNull(file),
-                isSelfAssigning);
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
@@ -235,7 +264,7 @@ public final class NodeOptions {
                     + " as the data-path address: expected the unicast address of one host");
         }
         return new NodeOptions(
-                parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+                parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
     }
 
     /**
@@ -287,6 +316,7 @@ public final class NodeOptions {
                 && gateway.equals(that.gateway)
                 && drainTimeout.equals(that.drainTimeout)
                 && bufferLimit == that.bufferLimit
+                && gracePeriod.equals(that.gracePeriod)
                 && ports == that.ports
                 && isSelfAssigning == that.isSelfAssigning
                 && relay.equals(that.relay)
@@ -297,7 +327,7 @@ public final class NodeOptions {
     @Override
     public int hashCode() {
         return Objects.hash(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning);
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
     }
 
     @Override
@@ -308,6 +338,7 @@ public final class NodeOptions {
                 + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
                 + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
                 + (policyFile == null ? "" : ", policy file " + policyFile)
+                + (gracePeriod.equals(DEFAULT.gracePeriod) ? "" : ", grace period " + gracePeriod)
                 + (isSelfAssigning ? ", self-assigning" : "");
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.assembly.NodeAssembly;
 import static io.dunlin.node.ServiceNodes.BACKEND;
 import static io.dunlin.node.ServiceNodes.attach;
 import static io.dunlin.node.ServiceNodes.awaitBackends;
@@ -114,7 +115,7 @@ class ServiceFlowsTest {
     }
 
     @Test
-    void flowsOfANodeThatFallsSilentGoToAnotherBackendWithTheirNextPacket() throws IOException {
+    void flowsOfANodeThatFallsSilentGoToAnotherBackendAfterTheGracePeriod() throws IOException {
         try (var one = nodes.start("127.0.15.1");
                 var two = nodes.start("127.0.15.2")) {
             var onOne = one.network(BACKEND);
@@ -129,8 +130,13 @@ class ServiceFlowsTest {
             var here = attach(onOne, "web.1");
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(there) == 1);
+            NodeAssembly parts = one.parts();
+            synchronized (parts.lock) {
+                parts.services.setGracePeriod(() -> Duration.ofMillis(100));
+            }
             two.parts().membership.member().orElseThrow().simulateCrash();
-            awaitBackends(onOne, "web.1");
+            await(() -> parts.networks.find(onOne.vni().value()).orElseThrow().catalog().forwardingStatus("web").orElseThrow().backends().stream()
+                    .anyMatch(backend -> backend.state() == Backend.State.UNHEALTHY));
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(here) == 1);
         }

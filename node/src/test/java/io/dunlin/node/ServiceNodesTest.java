@@ -124,7 +124,9 @@ class ServiceNodesTest {
             awaitBackends(onOne, "web.1");
             Backend lost = Objects.requireNonNull(
                     Objects.requireNonNull(service(onOne, "web")).backend("web.2"));
-            assertThat(lost.state()).isEqualTo(Backend.State.UNHEALTHY);
+            assertThat(lost.state()).as("it keeps its flows").isEqualTo(Backend.State.DRAINING);
+            assertThat(onOne.services().status("web").orElseThrow().backends().getLast().state())
+                    .isEqualTo(Backend.State.UNHEALTHY);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.node.NodeOptions;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
@@ -63,8 +65,18 @@ final class GossipReader {
                 "join",
                 "keyFile",
                 "profile",
+                "gracePeriod",
                 "label",
                 "compression");
+    }
+
+    /** Applies the keys of the section that are options of the node, and not of the protocol. */
+    static NodeOptions apply(MappingReader top, NodeOptions options) {
+        return top.has("gossip")
+                ? section(top)
+                        .optional("gracePeriod", "30s", text -> options.gracePeriod(Durations.parse(text)))
+                        .orElse(options)
+                : options;
     }
 
     /** Returns whether the listen address explicitly includes the default port. */

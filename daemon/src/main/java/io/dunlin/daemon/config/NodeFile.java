@@ -186,7 +186,8 @@ public final class NodeFile {
         // A default port that the file spells out was chosen by the user, like any other port.
         boolean isFixed = path.has("port") && port == NodeConfig.VXLAN_PORT
                 || gossip != null && GossipReader.namesDefaultPort(top);
-        var options = PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised);
+        var options = GossipReader.apply(
+                top, PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised));
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);

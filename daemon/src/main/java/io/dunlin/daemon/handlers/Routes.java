@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.request.CallerRequests.Whois;
@@ -100,6 +101,7 @@ public final class Routes {
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
                     Route.of(RequireVerified.class, _ -> swarm.requireVerified())
                             .rejectingConflicts(),
+                    Route.of(SetHeartbeat.class, swarm::setHeartbeat).rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),
                     Route.of(RestoreSwarm.class, swarm::restore)));
             // Placeholder routes that return an error explaining why the swarm is unavailable. A running swarm node

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TrustReply;
@@ -124,6 +125,12 @@ public record SwarmHandler(SwarmHost host) {
 
     SwarmReply requireVerified() throws IOException {
         host.runningSwarm().get().orElseThrow(this::unavailable).swarm().requireVerified();
+        return status();
+    }
+
+    SwarmReply setHeartbeat(SetHeartbeat request) throws IOException {
+        Duration period = Duration.ofMillis(request.periodMillis());
+        host.runningSwarm().get().orElseThrow(this::unavailable).swarm().setDispatcherHeartbeat(period);
         return status();
     }
 

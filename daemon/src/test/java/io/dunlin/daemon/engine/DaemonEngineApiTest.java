@@ -134,13 +134,14 @@ class DaemonEngineApiTest {
 
             String id = send(1, "POST /swarm/init", """
                     {%s, "DefaultAddrPool": ["10.20.0.0/16"], "SubnetSize": 26, "DataPathPort": 4790, "Availability": "drain",
-                     "Spec": {"CAConfig": {"NodeCertExpiry": 7200000000000}}}""".formatted(addresses(1)))
+                     "Spec": {"Dispatcher": {"HeartbeatPeriod": 30000000000}, "CAConfig": {"NodeCertExpiry": 7200000000000}}}""".formatted(addresses(1)))
                     .ok()
                     .text("");
             Reply swarm = get(1, "/swarm").ok();
             assertThat(List.of("/DefaultAddrPool/0", "/SubnetSize", "/DataPathPort", "/Spec/CAConfig/NodeCertExpiry"))
                     .map(swarm::text)
                     .containsExactly("10.20.0.0/16", "26", "4790", "7200000000000");
+            assertThat(swarm.text("/Spec/Dispatcher/HeartbeatPeriod")).isEqualTo("30000000000");
             assertThat(get(1, "/nodes/" + id).text("/Spec/Availability")).isEqualTo("drain");
             assertThat(get(1, "/info").json().toString()).contains(id).doesNotContain("SWMTKN");
             send(1, "POST /swarm/init", "{}").assertRefused(503, "already part of a swarm");

@@ -1,5 +1,7 @@
 package io.dunlin.node.assembly;
 
+import java.time.Duration;
+import java.util.Optional;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
@@ -69,6 +71,15 @@ record GossipUpdates(
             return groups;
         }
         return table.equals(ServiceRecord.TABLE) ? services : peers;
+    }
+
+    /** Ends the grace periods of failed nodes that have expired, and returns the time until the next one does. */
+    Optional<Duration> expireGracePeriods() {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                return shutdown.isClosed() ? Optional.empty() : services.expireGracePeriods();
+            }
+        }
     }
 
     /** Applies the allocations of a swarm's managers. */

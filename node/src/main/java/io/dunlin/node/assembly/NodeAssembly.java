@@ -186,6 +186,8 @@ public final class NodeAssembly {
             this.services =
                     new KnownServices(name, nanoClock, rejections, errors, this::sweepFlows, this::updateHealthChecks);
             services.watchOwnEndpoints(identityUpdates);
+            services.setGracePeriod(
+                    () -> membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
             AtomicReference<ServiceDirectory> directory = services.directory();
             var names = new NodeDns(config, directory::getAcquire, entropy, nanoClock, errors);
             this.names = names;
@@ -285,7 +287,7 @@ public final class NodeAssembly {
             this.cluster = new NodeCluster(
                     env, membership, shutdown, options, ENTROPY.get(), traversal, prober, queries, updates);
             cluster.start(
-                    new NodeLostPeersAdapter(env, lock, membership, peers, networks, sockets, traversal),
+                    new NodeLostPeersAdapter(env, lock, membership, peers, services, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
                     new NodeProbeAdapter(env, lock, membership, peers, dataPaths, traversal));
         } catch (IOException | RuntimeException e) {

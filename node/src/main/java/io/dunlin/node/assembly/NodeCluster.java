@@ -1,5 +1,8 @@
 package io.dunlin.node.assembly;
 
+import java.time.Duration;
+import io.dunlin.gossip.RowChange;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -58,6 +61,7 @@ final class NodeCluster {
     private final GossipUpdates updates;
     private final @Nullable Managers managers;
     private final Agent<List<ClusterMember.Update>> lostPeersThread;
+    private final AtomicBoolean isGraceCheckScheduled = new AtomicBoolean();
 
     /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
     private volatile @Nullable GossipedAddresses addresses;
@@ -112,6 +116,9 @@ final class NodeCluster {
                 this::onMessage);
         shutdown.add(Component.GOSSIP, member::close);
         membership.setMember(member);
+        if (managers != null) {
+            managers.onMembers(member::dialableAddresses);
+        }
         traversal.onMemberStarted(member, self);
         OpenGossip.risk(member.config()).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
@@ -232,12 +239,30 @@ final class NodeCluster {
 
     private void learn(List<ClusterMember.Update> batch) {
         updates.learn(batch);
+        if (batch.stream().anyMatch(NodeCluster::isFailure)) {
+            scheduleGraceCheck(Duration.ZERO);
+        }
         for (ClusterMember.Update update : batch) {
             if (update instanceof ClusterMember.Update.Changed(var change)
                     && change.row().table().equals(NodeRecord.TABLE)) {
                 membership.onNodesChanged();
                 return;
             }
+        }
+    }
+
+    private static boolean isFailure(ClusterMember.Update update) {
+        return update instanceof ClusterMember.Update.Changed(RowChange.Removed removed)
+                && removed.cause() == RowChange.Cause.OWNER_FAILED;
+    }
+
+    /** The load balancer knows the deadlines of its flows, but watchers such as SCTP ports must be told. */
+    private void scheduleGraceCheck(Duration delay) {
+        if (!isGraceCheckScheduled.getAndSet(true)) {
+            lostPeersThread.schedule(delay, () -> {
+                isGraceCheckScheduled.set(false);
+                updates.expireGracePeriods().ifPresent(this::scheduleGraceCheck);
+            });
         }
     }
 

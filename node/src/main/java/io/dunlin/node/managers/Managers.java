@@ -1,5 +1,8 @@
 package io.dunlin.node.managers;
 
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
@@ -70,6 +73,14 @@ public interface Managers {
     default List<InetSocketAddress> managerAddresses() {
         return List.of();
     }
+
+    /** Returns how long connections to a failed node are kept, if the swarm has set that. Does not block. */
+    default Optional<Duration> gracePeriod() {
+        return Optional.empty();
+    }
+
+    /** Receives the source of the other members' gossip addresses, each of which leads to the managers. */
+    default void onMembers(Supplier<List<InetSocketAddress>> members) {}
 
     /** Receives the server to which the managers' port hands over link connections, once gossip has started. */
     default void onLinkServer(LinkServer server) {}

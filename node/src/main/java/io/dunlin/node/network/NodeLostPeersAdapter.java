@@ -1,5 +1,6 @@
 package io.dunlin.node.network;
 
+import io.dunlin.node.state.services.KnownServices;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.log.PrintableLog;
@@ -27,6 +28,7 @@ public record NodeLostPeersAdapter(
         NodeLock lock,
         NodeMembership membership,
         @GuardedBy("lock") GossipedPeers peers,
+        @GuardedBy("lock") KnownServices services,
         NodeNetworks networks,
         NodeSockets sockets,
         NodeTraversal traversal)
@@ -93,6 +95,22 @@ public record NodeLostPeersAdapter(
                     env.name(),
                     count,
                     addresses);
+        }
+    }
+
+    @Override
+    public boolean keepsFlows(String owner, EndpointRecord endpoint) {
+        synchronized (lock) {
+            return services.keepsFlows(owner, endpoint);
+        }
+    }
+
+    @Override
+    public void resetFlows(String owner, EndpointRecord endpoint) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                services.endGracePeriod(owner, endpoint);
+            }
         }
     }
 

@@ -91,12 +91,12 @@ public final class PublishedPorts {
             // overwrite a newer update.
             synchronized (lock) {
                 try (var _ = lock.change()) {
-                    opened.setWatch(services.watch((name, status) -> {
+                    opened.setWatch(services.watch((name, _) -> {
                         if (name.equals(lowerCaseName)) {
-                            opened.update(status, services.readiness(service));
+                            opened.update(services.forwardingStatus(service), services.readiness(service));
                         }
                     }));
-                    opened.update(services.status(service), services.readiness(service));
+                    opened.update(services.forwardingStatus(service), services.readiness(service));
                 }
             }
             opened.open(); // A port that listened before it had its targets would reset its first clients.

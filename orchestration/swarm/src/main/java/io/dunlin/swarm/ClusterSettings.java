@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.ipam.IpamConfig;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,11 @@ public interface ClusterSettings {
 
     /** Returns the validity period of newly issued node certificates. */
     Duration certificateLifetime();
+
+    /** Returns the {@linkplain Swarm#setDispatcherHeartbeat dispatcher heartbeat}. */
+    default Duration dispatcherHeartbeat() {
+        return Heartbeat.DEFAULT;
+    }
 
     /** Returns the root CA certificates in PEM format: one, or during a CA rotation the old one and the new one. A {@link MemorySwarm} has none. */
     List<String> rootCertificates();

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
@@ -49,7 +50,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * <p>Networks, addresses, services, DNS, gossip, keys and packets use the production code. Only Raft consensus is
  * omitted: the managers always agree. Endpoints must also be {@link io.dunlin.node.EndpointSpec#inMemory in memory}.
- * Thread-safe.
+ * The {@linkplain Swarm#setDispatcherHeartbeat dispatcher heartbeat} is 100 ms, so that tests need not wait. Thread-safe.
  */
 public final class MemorySwarm implements AutoCloseable {
     /** The start of 198.18.0.0/15, the range reserved for network benchmarks (RFC 2544). */
@@ -142,6 +143,9 @@ public final class MemorySwarm implements AutoCloseable {
                 (overlay, reconciler, agent) -> new SwarmAgent(part, host, overlay, reconciler, agent),
                 new SwarmAgent.Settings(runners, false, log, name, true));
         var added = new SwarmNode(embedded, null);
+        if (members.isEmpty()) {
+            added.swarm().setDispatcherHeartbeat(Heartbeat.MIN);
+        }
         members.put(name, new Member(added, part, at));
         return added;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import java.time.Duration;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
@@ -97,6 +98,17 @@ public interface Swarm {
      */
     default void requireVerified() throws IOException {
         throw new UnsupportedOperationException("this swarm does not support verified identities");
+    }
+
+    /**
+     * Sets Docker's dispatcher heartbeat. A node that has been declared dead keeps its tasks and its connections for three
+     * such periods. The default is 5 seconds.
+     *
+     * @throws IllegalArgumentException unless the period is from 100 milliseconds to 20 minutes
+     * @throws SwarmException if a manager runs version 0.4.0 or earlier
+     */
+    default void setDispatcherHeartbeat(Duration period) throws IOException {
+        throw new UnsupportedOperationException("this swarm has no dispatcher heartbeat");
     }
 
     // ------------------------------------------------------------------ scoped tokens

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.input;
 
+import java.util.List;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Looks up the current address of a network interface. The configuration file may name an interface instead of an
@@ -24,21 +24,45 @@ public final class InterfaceAddress {
         return text.length() <= 15 && text.matches("[A-Za-z][^\\s/:.]*(\\.\\d+)?");
     }
 
+    /** An address of an interface, with the length of its subnet's prefix. */
+    record Assigned(IpAddress address, int prefixLength) {}
+
     /**
-     * Returns an address of the interface, preferring IPv4 to IPv6 and skipping link-local addresses. Returns empty if
-     * the interface does not exist or has no such address.
+     * Returns the primary address of the interface, preferring IPv4 to IPv6 and skipping link-local addresses. Returns
+     * empty if the interface does not exist or has no such address.
      */
     public static Optional<IpAddress> find(String name) {
-        return addresses(name)
-                .filter(address -> !address.isLinkLocalAddress())
-                .map(IpAddress::of)
-                .min(Comparator.comparing((IpAddress address) -> !address.isIpv4())
-                        .thenComparing(IpAddress::toString));
+        List<Assigned> all = device(name).stream()
+                .flatMap(device -> device.getInterfaceAddresses().stream())
+                .filter(each -> !each.getAddress().isLinkLocalAddress())
+                .map(each -> new Assigned(IpAddress.of(each.getAddress()), each.getNetworkPrefixLength()))
+                .toList();
+        return primary(all.reversed()); // The JDK reverses the kernel's order.
+    }
+
+    /**
+     * Selects the address that is least likely to move to another host. A floating address, such as keepalived's, has no
+     * subnet of its own, or was added after the host's. The order of IPv6 addresses says nothing about their age.
+     */
+    static Optional<IpAddress> primary(List<Assigned> inKernelOrder) {
+        return inKernelOrder.stream()
+                .sorted(Comparator.comparing((Assigned each) -> !each.address().isIpv4())
+                        .thenComparing(each -> each.address().toInetAddress().isLoopbackAddress())
+                        .thenComparing(each -> each.prefixLength() == each.address().bits())
+                        .thenComparing(each -> each.address().isIpv4() ? "" : each.address().toString()))
+                .map(Assigned::address)
+                .findFirst();
+    }
+
+    /** Returns the known address while the interface has it, and otherwise the interface's primary address. */
+    public static Optional<IpAddress> find(String name, IpAddress known) {
+        // Nodes that advertise IPv6 on a dual-stack interface have their data path on IPv4.
+        return find(name).map(primary -> primary.isIpv4() == known.isIpv4() && has(name, known) ? known : primary);
     }
 
     /** Returns whether the address is still assigned to the interface. */
     public static boolean has(String name, IpAddress address) {
-        return addresses(name).anyMatch(address.toInetAddress()::equals);
+        return device(name).stream().flatMap(NetworkInterface::inetAddresses).anyMatch(address.toInetAddress()::equals);
     }
 
     /**
@@ -64,12 +88,11 @@ public final class InterfaceAddress {
                         + "\" has no address on this host: 'ip address' lists the available interfaces"));
     }
 
-    private static Stream<InetAddress> addresses(String name) {
+    private static Optional<NetworkInterface> device(String name) {
         try {
-            NetworkInterface found = NetworkInterface.getByName(name);
-            return found == null ? Stream.empty() : found.inetAddresses();
+            return Optional.ofNullable(NetworkInterface.getByName(name));
         } catch (SocketException e) {
-            return Stream.empty();
+            return Optional.empty();
         }
     }
 }

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Runs the gossip protocol and its tables on a given clock and transport, with the intervals of an {@code Overlay}. */
+/** Runs the gossip protocol and its tables on a given clock and transport, with the intervals of a swarm or an {@code Overlay}. */
 public final class SimulatedGossip {
     private final Protocol protocol;
     private final Tables tables;
 
-    public SimulatedGossip(String name, Clock clock, Transport transport, RandomGenerator random) {
+    public SimulatedGossip(String name, Clock clock, Transport transport, RandomGenerator random, boolean isInSwarm) {
         Profile lan = Profile.lan();
         var profile = new Profile(
                 lan.probeInterval(),
@@ -33,7 +33,7 @@ public final class SimulatedGossip {
                 Duration.ofSeconds(6),
                 lan.streamTimeout(),
                 lan.retransmitMult());
-        GossipConfig config = GossipConfig.named(name).profile(profile).tables(TableLimits.DEFAULT);
+        GossipConfig config = GossipConfig.named(name).profile(isInSwarm ? lan : profile).tables(TableLimits.DEFAULT);
         var unused = new SecureRandom(); // Nothing is encrypted.
         this.tables = new Tables(name, clock, random, TableLimits.DEFAULT);
         this.protocol = new Protocol(

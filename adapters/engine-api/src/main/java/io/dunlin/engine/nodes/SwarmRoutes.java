@@ -168,6 +168,9 @@ public final class SwarmRoutes {
     /** An update stores even an unchanged certificate lifetime, so that it advances the version as in Docker. */
     private void apply(SwarmSpec spec, boolean isUpdate) throws IOException {
         SwarmAdministration administration = host.administration();
+        if (spec.heartbeat().isPresent()) {
+            host.manager().setDispatcherHeartbeat(spec.heartbeat().get());
+        }
         Duration current = administration.settings().certificateLifetime();
         Duration lifetime = spec.certificateLifetime().orElse(current);
         if (isUpdate || !lifetime.equals(current)) {

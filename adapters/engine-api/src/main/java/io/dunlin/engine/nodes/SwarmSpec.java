@@ -1,5 +1,6 @@
 package io.dunlin.engine.nodes;
 
+import io.dunlin.swarm.spec.Durations;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.json.Json;
@@ -15,8 +16,9 @@ import java.util.Optional;
  *
  * @param certificateLifetime the validity period of node certificates, if the request names one
  * @param rotatesRoot whether the request asks for a new root CA
+ * @param heartbeat the dispatcher heartbeat, if the request names one
  */
-record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot) {
+record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot, Optional<Duration> heartbeat) {
     private static final String NAME = "default";
 
     private static final List<Fixed> FIXED = List.of(
@@ -25,8 +27,7 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot) {
             new Fixed("Raft", "KeepOldSnapshots", 0, true),
             new Fixed("Raft", "LogEntriesForSlowFollowers", 500, true),
             new Fixed("Raft", "ElectionTick", 10, true),
-            new Fixed("Raft", "HeartbeatTick", 1, true),
-            new Fixed("Dispatcher", "HeartbeatPeriod", Duration.ofSeconds(5).toNanos(), true));
+            new Fixed("Raft", "HeartbeatTick", 1, true));
 
     private static final Duration MIN_LIFETIME = Duration.ofHours(1);
     private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
@@ -48,6 +49,7 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot) {
         ObjectNode spec = Json.object().put("Name", NAME);
         spec.putObject("Labels");
         FIXED.forEach(each -> spec.withObjectProperty(each.section()).put(each.name(), each.value()));
+        spec.putObject("Dispatcher").put("HeartbeatPeriod", settings.dispatcherHeartbeat().toNanos());
         spec.putObject("CAConfig")
                 .put("NodeCertExpiry", settings.certificateLifetime().toNanos());
         spec.putObject("TaskDefaults");
@@ -73,7 +75,16 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot) {
                     "NodeCertExpiry",
                     "expected 1 hour to " + MAX_LIFETIME.toDays() + " days, but got " + lifetime.toMinutes() + " min");
         }
-        return new SwarmSpec(Optional.of(lifetime).filter(each -> !each.isZero()), ca.integer("ForceRotate") != 0);
+        return new SwarmSpec(Optional.of(lifetime).filter(each -> !each.isZero()), ca.integer("ForceRotate") != 0, heartbeat(spec.object("Dispatcher")));
+    }
+
+    private static Optional<Duration> heartbeat(JsonFields dispatcher) {
+        Duration period = dispatcher.duration("HeartbeatPeriod");
+        try {
+            return period.isZero() ? Optional.empty() : Optional.of(Durations.checkHeartbeat(period));
+        } catch (IllegalArgumentException e) {
+            throw dispatcher.invalid("HeartbeatPeriod", String.valueOf(e.getMessage()));
+        }
     }
 
     static void refuseAutolock(JsonFields fields) {

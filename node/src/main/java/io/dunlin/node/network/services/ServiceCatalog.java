@@ -45,6 +45,12 @@ public record ServiceCatalog(
         }
     }
 
+    public Optional<ServiceStatus> forwardingStatus(String name) {
+        synchronized (lock) {
+            return services.forwardingStatus(NameInNetwork.of(network.vni(), name));
+        }
+    }
+
     /** Returns a snapshot of the readiness of a service's backends. Lock-free. */
     public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
         var byNodeAndName = new HashMap<List<String>, Readiness>();

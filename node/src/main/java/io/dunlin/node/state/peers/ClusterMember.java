@@ -450,6 +450,16 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.members().stream().collect(toMap(Member::name, Member::state));
     }
 
+    /** Returns the gossip addresses of the other live members, except for those that are outbound-only. */
+    public List<InetSocketAddress> dialableAddresses() {
+        return gossip.members().stream()
+                .filter(member -> member.state() == Member.State.ALIVE
+                        && !member.name().equals(gossip.config().name()))
+                .map(Member::address)
+                .filter(address -> !StandInAddress.is(IpAddress.of(address.getAddress()).high()))
+                .toList();
+    }
+
     /** Returns whether any known member, including this one, listens on the given port. */
     public boolean isMemberPort(int port) {
         List<Member> members = gossip.members();

@@ -78,6 +78,12 @@ public final class LostPeers {
 
         /** Resets the connections to the peers. */
         void reset(Vni vni, Set<IpAddress> peers);
+
+        /** Returns whether the load balancer keeps flows to the endpoint of a failed node. */
+        boolean keepsFlows(String owner, EndpointRecord endpoint);
+
+        /** Resets those flows before their grace period is over. */
+        void resetFlows(String owner, EndpointRecord endpoint);
     }
 
     /** An endpoint that may have ended. The mutable fields are confined to the checks, except for the volatile one. */
@@ -208,7 +214,8 @@ public final class LostPeers {
             Set<IpAddress> peers = connected.computeIfAbsent(vni, node::connectedPeers);
             if (replaced.stream().anyMatch(peers::contains) && watch.probes++ < PROBES) {
                 toProbe.computeIfAbsent(vni, _ -> new HashSet<>()).addAll(replaced);
-            } else if (vacantAddresses(watch.endpoint).stream().noneMatch(peers::contains)) {
+            } else if (vacantAddresses(watch.endpoint).stream().noneMatch(peers::contains)
+                    && !node.keepsFlows(watch.owner, watch.endpoint)) {
                 end(watch);
             } else if (watch.isWithdrawn && !isRetained(watch.endpoint)) {
                 toReset.add(watch);
@@ -261,6 +268,7 @@ public final class LostPeers {
     private void reset(List<Watch> ended) {
         var gone = new HashMap<Vni, Set<IpAddress>>();
         for (Watch watch : ended) {
+            node.resetFlows(watch.owner, watch.endpoint);
             gone.computeIfAbsent(watch.endpoint.vni(), _ -> new HashSet<>()).addAll(vacantAddresses(watch.endpoint));
         }
         gone.forEach(node::reset);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
- * them, but each keeps its own service membership. A backend whose node has failed is unhealthy: it receives no new
- * flows, and its existing flows are closed. Guarded by the node's lock.
+ * them, but each keeps its own service membership. A backend whose node has failed receives no new flows, and
+ * keeps its existing ones for a {@linkplain GracePeriods grace period}. Guarded by the node's lock.
  */
 final class EndpointClaims {
     private static final Comparator<Claim> BY_NAME =
@@ -39,6 +39,7 @@ final class EndpointClaims {
     private static final int MAX_LISTED = 4;
 
     private final AddressHolders holders;
+    private final GracePeriods grace;
     private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
     private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
     private final Map<Drained, Drain> drains = new HashMap<>();
@@ -48,7 +49,8 @@ final class EndpointClaims {
 
     private record Drain(ServiceRole role, long untilNanos) {}
 
-    EndpointClaims(AddressHolders holders) {
+    EndpointClaims(AddressHolders holders, GracePeriods grace) {
+        this.grace = grace;
         this.holders = holders;
     }
 
@@ -78,6 +80,9 @@ final class EndpointClaims {
                 changed.add(service);
             }
             trackDrain(claim, role, nowNanos);
+            if (claim.isRetained()) {
+                grace.start(claim, nowNanos);
+            }
         }
     }
 
@@ -103,6 +108,7 @@ final class EndpointClaims {
     void leave(Claim claim, Set<NameInNetwork> changed) {
         NameInNetwork name = nameOf(claim);
         remove(byName, name, claim);
+        grace.end(claim);
         ServiceRole role = claim.endpoint().role();
         if (role != null) {
             for (NameInNetwork service : servicesOf(claim)) {
@@ -190,9 +196,17 @@ final class EndpointClaims {
             return null;
         }
         Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
-        long until = drain == null || claim.isRetained() ? 0 : drain.untilNanos();
-        Backend.State state = claim.isRetained() ? Backend.State.UNHEALTHY : role.state();
-        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
+        long until = drain == null ? 0 : drain.untilNanos();
+        var announced = new Backend(text(claim), addresses, claim.owner(), role.weight(), role.state(), until);
+        return claim.isRetained() ? grace.apply(claim, announced) : announced;
+    }
+
+    /** Returns the state that users see. The backend of a failed node is unhealthy, even while it keeps its flows. */
+    Backend.State reportedState(Vni vni, Backend backend) {
+        boolean hasFailed = backend.state() == Backend.State.DRAINING
+                && claimsOf(NameInNetwork.of(vni, backend.name())).stream()
+                        .anyMatch(claim -> claim.isRetained() && claim.owner().equals(backend.node()));
+        return hasFailed ? Backend.State.UNHEALTHY : backend.state();
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.dunlin.node.state.services;
 
+import java.util.function.Function;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
@@ -79,7 +83,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
     private final AddressHolders holders = new AddressHolders(definitions);
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
-    private final EndpointClaims endpoints = new EndpointClaims(holders);
+    private final GracePeriods grace = new GracePeriods();
+    private final EndpointClaims endpoints = new EndpointClaims(holders, grace);
     private final EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final LogOnce warned = new LogOnce();
@@ -201,6 +206,15 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * The name is case-insensitive.
      */
     public Optional<ServiceStatus> status(NameInNetwork name) {
+        return status(name, backend -> endpoints.reportedState(name.vni(), backend));
+    }
+
+    /** Returns the status by which traffic is forwarded, in which the backends in their grace period are draining. */
+    public Optional<ServiceStatus> forwardingStatus(NameInNetwork name) {
+        return status(name, Backend::state);
+    }
+
+    private Optional<ServiceStatus> status(NameInNetwork name, Function<Backend, Backend.State> stateOf) {
         ServiceTable current = table.getPlain();
         Service service = current.service(name.vni().value(), name.lowerCase());
         ServiceRecord record = definitions.service(name);
@@ -214,7 +228,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                         backend.node(),
                         backend.addresses(),
                         backend.weight(),
-                        backend.state(),
+                        stateOf.apply(backend),
                         flows.getOrDefault(backend, 0)))
                 .toList();
         return Optional.of(
@@ -361,6 +375,45 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         if (!claim.isRetained() && claim.isIngress()) {
             isolation.countIngress(claim.endpoint().vni(), claim.endpoint().addresses(), change);
         }
+    }
+
+    // Failed nodes.
+
+    /** Sets the source of the grace period, which is read when a node fails. */
+    public void setGracePeriod(Supplier<Duration> length) {
+        grace.setLength(length);
+    }
+
+    /** Ends the grace periods that have expired, and returns the time until the next one does. */
+    public Optional<Duration> expireGracePeriods() {
+        long now = nanoClock.getAsLong();
+        grace.expired(now).forEach(this::endGracePeriod);
+        return grace.untilNextExpiry(now);
+    }
+
+    /** Ends the grace period of a failed node's endpoint early, because its process is known to have ended. */
+    public void endGracePeriod(String node, EndpointRecord endpoint) {
+        inGracePeriod(node, endpoint).forEach(this::endGracePeriod);
+    }
+
+    private void endGracePeriod(Claim claim) {
+        grace.end(claim);
+        changedServices.addAll(EndpointClaims.servicesOf(claim));
+    }
+
+    /** Returns whether the load balancer keeps flows to the endpoint of a failed node. */
+    public boolean keepsFlows(String node, EndpointRecord endpoint) {
+        return inGracePeriod(node, endpoint)
+                .flatMap(claim -> EndpointClaims.servicesOf(claim).stream())
+                .flatMap(service -> status(service).stream())
+                .flatMap(status -> status.backends().stream())
+                .anyMatch(backend -> backend.node().equals(node) && backend.flows() > 0);
+    }
+
+    private Stream<Claim> inGracePeriod(String node, EndpointRecord endpoint) {
+        return grace.of(node).stream()
+                .filter(claim -> claim.endpoint().vni().equals(endpoint.vni())
+                        && claim.endpoint().addresses().equals(endpoint.addresses()));
     }
 
     // Publishing.

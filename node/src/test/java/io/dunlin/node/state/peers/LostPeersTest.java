@@ -40,6 +40,19 @@ class LostPeersTest {
     private final LostPeers lost = new LostPeers("self", node, () -> now, (_, check) -> scheduled.add(check));
 
     @Test
+    void aRefusalEndsTheGracePeriodOfFlowsThroughAVirtualIp() {
+        node.connected.clear();
+        node.keepsFlows = true;
+        fail(JVM);
+        pass(5);
+        assertThat(node.keepsFlows).isTrue();
+
+        node.refuses = true;
+        pass(LostPeers.MAX_DIAL_INTERVAL.toSeconds());
+        assertThat(node.keepsFlows).isFalse();
+    }
+
+    @Test
     void aFailedNodeIsResetOnlyOnceItsHostRefuses() {
         fail(JVM);
         pass(60);
@@ -171,7 +184,18 @@ class LostPeersTest {
         boolean isClaimed;
         boolean isLive;
         boolean refuses;
+        boolean keepsFlows;
         int dials;
+
+        @Override
+        public boolean keepsFlows(String owner, EndpointRecord endpoint) {
+            return keepsFlows;
+        }
+
+        @Override
+        public void resetFlows(String owner, EndpointRecord endpoint) {
+            keepsFlows = false;
+        }
 
         @Override
         public Optional<Member> member(String name) {

@@ -168,7 +168,7 @@ class KnownServicesTest {
 
     @Test
     void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
-        var claims = new EndpointClaims(new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)));
+        var claims = new EndpointClaims(new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)), new GracePeriods());
         var agent = NameInNetwork.of(VNI, "agent");
         claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
         claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
@@ -278,11 +278,35 @@ class KnownServicesTest {
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
         services.left(there);
         services.entered(there.retained());
-        assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.UNHEALTHY);
+        assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.DRAINING);
+        assertThat(services.all(VNI).getFirst().backends().getFirst().state()).isEqualTo(Backend.State.UNHEALTHY);
         assertThat(services.table().getPlain().endpoint(7, "web.1")).isNull();
         services.left(there.retained());
         services.entered(there);
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
+    }
+
+    @Test
+    void theGracePeriodOfAFailedNodeEndsInTimeOrWithProof() {
+        services.setGracePeriod(() -> SECOND);
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        Claim killed = backend("a", "web.1", "10.0.0.11").retained();
+        services.entered(killed);
+        services.entered(backend("b", "web.2", "10.0.0.12").retained());
+        services.endGracePeriod("a", killed.endpoint());
+        assertThat(services.expireGracePeriods()).contains(SECOND);
+        assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.UNHEALTHY);
+        assertThat(backendOf("web", "web.2").drainUntilNanos()).isEqualTo(SECOND.toNanos());
+        now += SECOND.toNanos();
+        assertThat(services.expireGracePeriods()).isEmpty();
+        assertThat(backendOf("web", "web.2").state()).isEqualTo(Backend.State.UNHEALTHY);
+    }
+
+    @Test
+    void aFailureDoesNotProlongADrain() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        services.entered(claim("a", "web.1", "10.0.0.11", ServiceRole.of("web", 1).draining(SECOND)).retained());
+        assertThat(backendOf("web", "web.1").drainUntilNanos()).isEqualTo(SECOND.toNanos());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import java.util.function.Supplier;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
@@ -88,6 +89,9 @@ public interface ClusterMember {
      * @param hasRoamed whether this host's address has changed, which breaks the connections to the managers silently
      */
     default void onLinksChanged(List<InetSocketAddress> members, boolean hasRoamed) {}
+
+    /** Sets the source of the members through which a worker reaches its managers when all of its own addresses fail. */
+    default void setDetours(Supplier<List<InetSocketAddress>> members) {}
 
     /** Returns a manager's address; empty if it is unknown. */
     Optional<InetSocketAddress> find(String manager);

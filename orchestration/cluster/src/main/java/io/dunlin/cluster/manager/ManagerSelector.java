@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  *       meets its original there, and the nodes are balanced. The other managers are pinged in the background.
  *   <li>It pings the remaining addresses at the same time, and tries them in the order in which they respond.
  *   <li>It does the same with the former managers, which may have been promoted again.
+ *   <li>It does the same with a few other members, and keeps that {@link Detour} until an address responds again.
  * </ol>
  */
 final class ManagerSelector {
@@ -39,6 +40,7 @@ final class ManagerSelector {
     private final Supplier<Addresses> addresses;
     private final String node;
     private final Call<?> ping;
+    private final Detour detour;
     private final Host host;
 
     /** The addresses that have responded at some time. */
@@ -59,7 +61,8 @@ final class ManagerSelector {
 
     private record Ping(InetSocketAddress address, CompletableFuture<Optional<IOException>> failure, long repeatAt) {}
 
-    ManagerSelector(String node, Supplier<Addresses> addresses, Call<?> ping, Host host) {
+    ManagerSelector(String node, Supplier<Addresses> addresses, Call<?> ping, Detour detour, Host host) {
+        this.detour = detour;
         this.node = node;
         this.addresses = addresses;
         this.ping = ping;
@@ -79,8 +82,13 @@ final class ManagerSelector {
         for (InetSocketAddress each : working) {
             Optional<T> response = attempt(call, each, reasons);
             if (response.isPresent()) {
+                detour.onDirectResponse();
                 return response.get();
             }
+        }
+        Optional<T> detoured = attemptDetour(call, preferred);
+        if (detoured.isPresent()) {
+            return detoured.get();
         }
         List<InetSocketAddress> rest =
                 preferred.stream().filter(each -> !working.contains(each)).toList();
@@ -88,10 +96,46 @@ final class ManagerSelector {
         if (response.isEmpty()) {
             response = race(call, known.former(), reasons);
         }
+        if (response.isPresent()) {
+            detour.onDirectResponse();
+        } else if (detour.takeSearch()) {
+            response = searchDetour(call);
+        }
         return response.orElseThrow(() -> new IOException(
                 reasons.isEmpty()
                         ? "no manager address is known: provide one with \"overlay-node swarm join MANAGER\""
                         : "no manager responds: " + String.join(", ", reasons)));
+    }
+
+    /** The failures of detours are left out of the error, which names the managers that do not respond. */
+    private <T> Optional<T> searchDetour(Call<T> call) throws IOException {
+        Call<T> remembering = member -> {
+            T response = call.to(member);
+            detour.use(member);
+            return response;
+        };
+        return race(remembering, detour.candidates(), new TreeSet<>());
+    }
+
+    private <T> Optional<T> attemptDetour(Call<T> call, List<InetSocketAddress> direct) throws IOException {
+        Optional<InetSocketAddress> member = detour.current();
+        if (member.isEmpty()) {
+            return Optional.empty();
+        }
+        if (detour.takeSearch()) {
+            for (InetSocketAddress each : direct) {
+                var _ = startPing(each).failure().thenAccept(failure -> {
+                    if (failure.isEmpty()) {
+                        onResponse(each);
+                    }
+                });
+            }
+        }
+        Optional<T> response = attempt(call, member.get(), new TreeSet<>());
+        if (response.isEmpty()) {
+            detour.onFailed();
+        }
+        return response;
     }
 
     /** Returns all addresses, with those that are known to work first. */
@@ -101,6 +145,7 @@ final class ManagerSelector {
         Set<InetSocketAddress> working =
                 Set.copyOf(ordered.stream().filter(this::isWorking).toList());
         ordered.sort(Comparator.comparing(each -> !working.contains(each)));
+        detour.current().ifPresent(member -> ordered.add(working.size(), member));
         ordered.addAll(known.former());
         return ordered;
     }

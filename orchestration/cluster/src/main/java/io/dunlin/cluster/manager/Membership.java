@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import java.util.function.Supplier;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.rpc.ClusterThreads;
@@ -273,6 +274,11 @@ public final class Membership implements ClusterMember, Closeable {
             problem = "cannot close the connections to the managers: " + e.getMessage();
             timer.wake(); // The next round clears the problem.
         }
+    }
+
+    @Override
+    public void setDetours(Supplier<List<InetSocketAddress>> members) {
+        worker.setDetours(() -> manager().isPresent() ? List.of() : members.get());
     }
 
     /** Announces the host's new address. */

@@ -31,6 +31,7 @@ final class Session implements Closeable {
     private final Duration commitTimeout;
     private final RequestSequence requests;
     private final RpcClient rpc;
+    private final Detour detour;
     private final ManagerSelector selector;
     private final CallLimiter limiter = new CallLimiter();
 
@@ -55,7 +56,8 @@ final class Session implements Closeable {
         this.commitTimeout = commitTimeout;
         this.requests = new RequestSequence(node, host.clock());
         this.rpc = new RpcClient(tls, host.nanoClock(), connector);
-        this.selector = new ManagerSelector(node.get(), managers, rpc::ping, host);
+        this.detour = new Detour(host, connector::expectTunnel);
+        this.selector = new ManagerSelector(node.get(), managers, rpc::ping, detour, host);
     }
 
     /**
@@ -136,6 +138,10 @@ final class Session implements Closeable {
     /** Returns the addresses in failover order. */
     List<InetSocketAddress> candidates() {
         return selector.candidates();
+    }
+
+    void setDetours(Supplier<List<InetSocketAddress>> members) {
+        detour.setMembers(members);
     }
 
     /** Prefers an address at which a manager has just responded. */

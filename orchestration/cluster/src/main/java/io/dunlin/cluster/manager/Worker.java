@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import java.util.function.Supplier;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
@@ -214,6 +215,10 @@ public final class Worker implements Closeable {
     /** Closes the connections to the managers after this host's address has changed. Later RPCs reconnect. */
     void resetConnections() throws IOException {
         session.resetConnections();
+    }
+
+    void setDetours(Supplier<List<InetSocketAddress>> members) {
+        session.setDetours(members);
     }
 
     ManagerContact contact() {

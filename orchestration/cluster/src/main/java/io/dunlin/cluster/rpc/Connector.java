@@ -78,6 +78,11 @@ public final class Connector {
         }
     }
 
+    /** Skips the direct attempt for the next connection to an address, which is known to be a gossip port. */
+    public void expectTunnel(InetSocketAddress member) {
+        tunneled.add(member);
+    }
+
     private Link race(
             InetSocketAddress to, SSLContext tls, Duration timeout, Socket socket, CompletableFuture<Link> winner)
             throws IOException, InterruptedException {

@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 8;
+    public static final int NEWEST_LEVEL = 9;
 
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
@@ -55,6 +55,9 @@ public final class ClusterState {
 
     /** The lowest state format level whose nodes can read a volume name that only a plugin accepts. */
     public static final int VOLUME_NAMES_LEVEL = 8;
+
+    /** The lowest state format level in which the {@link #heartbeat} can be set. */
+    public static final int HEARTBEAT_LEVEL = 9;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -198,6 +201,11 @@ public final class ClusterState {
     /** Returns whether the swarm refuses nodes and identities that cannot be verified. This is never turned off again. */
     public boolean requiresVerified() {
         return data.requiresVerified;
+    }
+
+    /** Returns the period of the dispatcher {@link Heartbeat}. */
+    public Duration heartbeat() {
+        return data.heartbeat;
     }
 
     /** Returns the generation of the gossip key: one for each removed node, and for each batch of departed ones. */

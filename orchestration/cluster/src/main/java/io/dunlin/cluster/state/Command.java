@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import java.time.Duration;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import java.util.Collections;
@@ -49,6 +50,13 @@ public sealed interface Command {
 
     /** Turns on {@link ClusterState#requiresVerified}. Requires format level 8, which the workers must support too. */
     record RequireVerified() implements Command {}
+
+    /** Sets {@link ClusterState#heartbeat}. Requires format level 9. */
+    record SetHeartbeat(Duration period) implements Command {
+        public SetHeartbeat {
+            period = Heartbeat.check(period);
+        }
+    }
 
     /** Promotes a worker, or demotes a manager. */
     record SetRole(String node, Role role) implements Command {}
@@ -285,6 +293,7 @@ public sealed interface Command {
                 Math.max(
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
+            case SetHeartbeat _ -> 9;
             case CreateToken _, AddScopedNode _, RevokeToken _, RequireVerified _ -> 8;
             case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;
             case UpdateService update ->

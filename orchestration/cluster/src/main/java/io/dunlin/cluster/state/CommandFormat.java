@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import io.dunlin.cluster.state.Command.SetHeartbeat;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -139,6 +140,7 @@ final class CommandFormat {
             }
             case RevokeToken(var token) -> out.int32(40).string(token);
             case RequireVerified _ -> out.int32(41);
+            case SetHeartbeat(var period) -> out.int32(42).int64(period.toNanos());
         }
     }
 
@@ -196,6 +198,7 @@ final class CommandFormat {
             case 39 -> new AddScopedNode(NodeEntry.read(in), in.string());
             case 40 -> new RevokeToken(in.string());
             case 41 -> new RequireVerified();
+            case 42 -> new SetHeartbeat(Heartbeat.read(in));
             default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }

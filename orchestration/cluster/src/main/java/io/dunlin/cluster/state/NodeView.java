@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import java.time.Duration;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -30,6 +31,7 @@ import java.util.Optional;
  * @param finishedTasks the IDs of the node's tasks that are in the history, and whose logs it must keep
  * @param requiresVerified whether the node must refuse identities that are not verified
  * @param scope what the node itself may use, if it has joined with a scoped token
+ * @param heartbeat the period of the {@link Heartbeat}, unless it is the default or the node's version lacks it
  */
 public record NodeView(
         String swarm,
@@ -48,7 +50,8 @@ public record NodeView(
         boolean isExtended,
         List<String> finishedTasks,
         boolean requiresVerified,
-        Optional<Scope> scope) {
+        Optional<Scope> scope,
+        Optional<Duration> heartbeat) {
     public NodeView {
         managers = List.copyOf(managers);
         roots = List.copyOf(roots);
@@ -61,7 +64,7 @@ public record NodeView(
     }
 
     public NodeView withServices(List<ServiceEntry> others) {
-        return with(others, tasks, isExtended, finishedTasks, requiresVerified, scope);
+        return with(others, tasks, isExtended, finishedTasks, requiresVerified, scope, heartbeat);
     }
 
     private NodeView with(
@@ -70,7 +73,8 @@ public record NodeView(
             boolean extended,
             List<String> finished,
             boolean verified,
-            Optional<Scope> newScope) {
+            Optional<Scope> newScope,
+            Optional<Duration> period) {
         return new NodeView(
                 swarm,
                 name,
@@ -88,7 +92,8 @@ public record NodeView(
                 extended,
                 finished,
                 verified,
-                newScope);
+                newScope,
+                period);
     }
 
     /** Returns the networks of one of this node's tasks, in the order of its specification; empty if its service has been removed. */
@@ -221,10 +226,12 @@ public record NodeView(
             tasks.orElseThrow().forEach(task -> task.writeExtension(bytes));
             bytes.list(finishedTasks, ByteWriter::string);
         }
-        if (requiresVerified || scope.isPresent()) { // Version 0.3.0 expects it to end here, and is kept out otherwise.
+        // Version 0.3.0 expects it to end here, and is kept out of a swarm with restrictions.
+        if (requiresVerified || scope.isPresent() || heartbeat.isPresent()) {
             bytes.bool(requiresVerified).bool(scope.isPresent());
             scope.ifPresent(own -> own.write(bytes));
         }
+        heartbeat.ifPresent(period -> bytes.int64(period.toNanos())); // Version 0.4.0 expects it to end before this.
         return bytes.toBytes();
     }
 
@@ -258,6 +265,7 @@ public record NodeView(
                 false,
                 List.of(),
                 false,
+                Optional.empty(),
                 Optional.empty());
         if (!in.isAtEnd()) {
             view = view.readExtension(in);
@@ -277,15 +285,17 @@ public record NodeView(
                 true,
                 in.list(ByteReader::string),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
     private NodeView readRestrictions(ByteReader in) {
         boolean verified = in.bool();
         Optional<Scope> own = in.bool() ? Optional.of(Scope.read(in)) : Optional.empty();
-        if (!verified && own.isEmpty()) { // Each view has exactly one encoding.
+        Optional<Duration> period = in.isAtEnd() ? Optional.empty() : Optional.of(Heartbeat.read(in));
+        if (!verified && own.isEmpty() && period.isEmpty()) { // Each view has exactly one encoding.
             throw new MalformedBytesException("the view is marked as restricted, but has no restrictions");
         }
-        return with(services, tasks, isExtended, finishedTasks, verified, own);
+        return with(services, tasks, isExtended, finishedTasks, verified, own, period);
     }
 }

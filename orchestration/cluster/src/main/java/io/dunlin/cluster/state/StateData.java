@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import java.time.Duration;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -16,7 +17,8 @@ import java.util.List;
  * <p>The fields that {@link ClusterState#EXTENDED_LEVEL} adds to services, tasks, capacities and secrets follow the
  * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last,
  * followed by the temporary nodes if the swarm has had any. {@link ClusterState#VERIFIED_LEVEL} always has the temporary
- * nodes, and appends the scoped tokens and {@code requiresVerified}.
+ * nodes, and appends the scoped tokens and {@code requiresVerified}. {@link ClusterState#HEARTBEAT_LEVEL} appends the
+ * heartbeat.
  */
 final class StateData {
     String swarm = "";
@@ -35,6 +37,7 @@ final class StateData {
     final TemporaryNodes temporary = new TemporaryNodes();
     final ScopedTokens tokens = new ScopedTokens();
     boolean requiresVerified;
+    Duration heartbeat = Heartbeat.DEFAULT;
     final Revisions revisions = new Revisions(this);
     long changes;
 
@@ -115,6 +118,9 @@ final class StateData {
             tokens.write(out);
             out.bool(requiresVerified);
         }
+        if (level >= ClusterState.HEARTBEAT_LEVEL) {
+            out.int64(heartbeat.toNanos());
+        }
         return out.toBytes();
     }
 
@@ -150,6 +156,9 @@ final class StateData {
         if (level >= ClusterState.VERIFIED_LEVEL) {
             state.tokens.read(in);
             state.requiresVerified = in.bool();
+        }
+        if (level >= ClusterState.HEARTBEAT_LEVEL) {
+            state.heartbeat = Heartbeat.read(in);
         }
         in.requireEnd();
         state.level = level;

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import io.dunlin.cluster.state.Command.SetHeartbeat;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.AddScopedNode;
@@ -123,6 +124,11 @@ final class Transitions {
             case RevokeToken(var token) -> nodes.revoke(token);
             case RequireVerified _ -> {
                 data.requiresVerified = true;
+                data.revisions.onSwarmChanged();
+                yield Outcome.DONE;
+            }
+            case SetHeartbeat(var period) -> {
+                data.heartbeat = period;
                 data.revisions.onSwarmChanged();
                 yield Outcome.DONE;
             }

@@ -104,7 +104,10 @@ public final class Views {
                         .map(TaskEntry::id)
                         .toList(),
                 isExtended && state.requiresVerified(),
-                scope);
+                scope,
+                Optional.of(state.heartbeat())
+                        .filter(period -> !period.equals(Heartbeat.DEFAULT)
+                                && supports(state, node, ClusterState.HEARTBEAT_LEVEL)));
     }
 
     private static List<ServiceEntry> services(

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,12 +25,15 @@ class ManagerSelectorTest {
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private final AtomicLong now = new AtomicLong();
+    private final Host time = new Host(Clock.systemUTC(), now::get, _ -> {}, new SecureRandom());
+    private final Detour detour = new Detour(time, _ -> {});
     private final ManagerSelector selector = new ManagerSelector(
             "node",
             () -> new ManagerSelector.Addresses(
                     List.of(at("m1"), at("m2"), at("m3")), List.of(at("entry")), List.of(at("former"))),
             this::respond,
-            Host.of(Clock.systemUTC(), new SecureRandom()));
+            detour, time);
 
     private static InetSocketAddress at(String host) {
         return InetSocketAddress.createUnresolved(host, 1);
@@ -57,6 +61,23 @@ class ManagerSelectorTest {
     }
 
     @Test
+    void aWorkerThatReachesNoManagerUsesAnotherMemberUntilOneRespondsAgain() {
+        selector.onResponse(at("m1"));
+        detour.setMembers(() -> List.of(at("dead"), at("member")));
+        refusing.addAll(List.of("m1", "m2", "m3", "entry", "former", "dead"));
+        assertThat(call()).as("this may be a leader election").startsWith("no manager responds");
+        now.addAndGet(Detour.SEARCH_INTERVAL.toNanos() + 1);
+        assertThat(call()).isEqualTo("member");
+        assertThat(call()).isEqualTo("member");
+        assertThat(selector.candidates()).startsWith(at("member"));
+
+        refusing.remove("m1");
+        now.addAndGet(Detour.SEARCH_INTERVAL.toNanos() + 1);
+        Await.await(() -> call().equals("m1"));
+        assertThat(selector.candidates()).doesNotContain(at("member"));
+    }
+
+    @Test
     void noCallWaitsForAManagerThatAFirewallHides() {
         silent.addAll(List.of("m1", "m2", "m3"));
         for (int i = 0; i < 20; i++) {
@@ -80,7 +101,7 @@ class ManagerSelectorTest {
                     "node" + node,
                     () -> new ManagerSelector.Addresses(managers, List.of(), List.of()),
                     this::respond,
-                    Host.of(Clock.systemUTC(), new SecureRandom()));
+                    detour, time);
             managers.forEach(own::onResponse);
             String first = own.call(this::respond);
             for (int i = 0; i < 5; i++) {

@@ -19,6 +19,7 @@ public final class ClusterView {
             IpamConfig pools,
             int dataPathPort,
             Duration certificateLifetime,
+            Duration dispatcherHeartbeat,
             List<String> rootCertificates,
             boolean isRotatingRoot,
             List<String> uncertifiedNodes)
@@ -52,6 +53,7 @@ public final class ClusterView {
                         state.poolConfig(),
                         state.dataPathPort(),
                         state.certificateValidity(),
+                        state.heartbeat(),
                         // An in-memory swarm has a placeholder instead of a certificate.
                         state.roots().stream()
                                 .filter(root -> root.startsWith("-----BEGIN"))

@@ -125,13 +125,17 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
 
     private List<Problem> nodeProblems(ClusterState state, Set<String> peers) {
         var problems = new ArrayList<Problem>();
+        String ifRunning = state.removals() == 0
+                ? ""
+                : " if it is gone for good. If it is running, let it reach a manager: the gossip key has been rotated,"
+                        + " and a node that has missed the new key is locked out until it does";
         down(state, peers).stream()
                 .filter(each -> !state.temporaryNodes().contains(each.id())) // It is starting, or is removed soon.
                 .map(state.nodeNames()::displayName)
                 .forEach(name -> problems.add(new Problem(
                         Problem.NODE,
                         "node " + name,
-                        "down: start it, or remove it with \"overlay-node node rm " + name + "\"")));
+                        "down: start it, or remove it with \"overlay-node node rm " + name + "\"" + ifRunning)));
         // Gossip lists a removed node until it has left or failed, which needs no operator.
         Set<String> known = new HashSet<>(state.removed());
         state.nodes().forEach(each -> known.add(each.name()));

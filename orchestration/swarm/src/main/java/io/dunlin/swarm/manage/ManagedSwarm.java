@@ -1,5 +1,6 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
@@ -157,6 +158,14 @@ public final class ManagedSwarm implements Swarm {
     public void requireVerified() throws IOException {
         Commits.commit(member.requireManager(), new Command.RequireVerified());
         var _ = member.await(assignments -> assignments.view().requiresVerified(), UPDATE_TIMEOUT);
+    }
+
+    @Override
+    public void setDispatcherHeartbeat(Duration period) throws IOException {
+        // Docker's clients send the current period with every update, which must not raise the format level.
+        if (!member.requireManager().read(ClusterState::heartbeat).equals(period)) {
+            Commits.commit(member.requireManager(), new Command.SetHeartbeat(period));
+        }
     }
 
     @Override

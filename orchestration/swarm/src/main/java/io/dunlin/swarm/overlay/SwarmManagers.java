@@ -1,5 +1,8 @@
 package io.dunlin.swarm.overlay;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
@@ -202,6 +205,16 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
+    public Optional<Duration> gracePeriod() {
+        return membership.assignments().flatMap(each -> each.view().heartbeat()).map(Heartbeat::gracePeriod);
+    }
+
+    @Override
+    public void onMembers(Supplier<List<InetSocketAddress>> members) {
+        membership.setDetours(members);
+    }
+
+    @Override
     public void onLinkServer(LinkServer server) {
         if (host.tunnels() instanceof LinkTunnels tunnels) {
             tunnels.setServer(server);
@@ -219,6 +232,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public void stop() {
+        membership.setDetours(List::of);
         if (host.tunnels() instanceof LinkTunnels tunnels) {
             tunnels.setServer(null);
         }

@@ -11,13 +11,15 @@ import java.util.Set;
  * the leader's clock, because the clocks of hosts differ.
  *
  * @param lost the IDs of the nodes that both gossip and the managers consider down
+ * @param suspected the IDs of the nodes that are down, but within their grace period. They get no new tasks, and keep all
+ *     that they have
  * @param unresponsive the IDs of the nodes that are up but do not acknowledge assignments, for example because their disk is
  *     full. They get no new tasks, and keep their running ones
  * @param awaited the IDs of the nodes that have not come up yet after a restart of the whole cluster. They keep their
  *     tasks, and their share of the other tasks is held back for them
  * @param tasks the observations of each task, keyed by task ID
  */
-public record Observed(Set<String> lost, Set<String> unresponsive, Set<String> awaited, Map<String, Task> tasks) {
+public record Observed(Set<String> lost, Set<String> suspected, Set<String> unresponsive, Set<String> awaited, Map<String, Task> tasks) {
     /**
      * What the leader has seen of one task.
      *
@@ -48,11 +50,12 @@ public record Observed(Set<String> lost, Set<String> unresponsive, Set<String> a
 
     /** Creates the observations of a manager that is not the leader. Uptimes are estimated from the cluster state. */
     public Observed(Set<String> lost) {
-        this(lost, Set.of(), Set.of(), Map.of());
+        this(lost, Set.of(), Set.of(), Set.of(), Map.of());
     }
 
     public Observed {
         lost = Set.copyOf(lost);
+        suspected = Set.copyOf(suspected);
         unresponsive = Set.copyOf(unresponsive);
         awaited = Set.copyOf(awaited);
         tasks = Map.copyOf(tasks);

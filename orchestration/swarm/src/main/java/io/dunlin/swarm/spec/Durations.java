@@ -1,5 +1,6 @@
 package io.dunlin.swarm.spec;
 
+import io.dunlin.cluster.state.Heartbeat;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -89,5 +90,10 @@ public final class Durations {
             }
         }
         return text.isEmpty() ? "0s" : text.toString();
+    }
+
+    /** Returns a dispatcher heartbeat, or throws an {@link IllegalArgumentException} if the managers would refuse it. */
+    public static Duration checkHeartbeat(Duration period) {
+        return Heartbeat.check(period);
     }
 }

@@ -131,7 +131,7 @@ final class FleetSimulation {
     private void start(String name, String service, IpAddress address) {
         var host = new SimulatedHost(address, time, random, hosts);
         host.side = random.nextInt(sides);
-        SimulatedJvm jvm = version.apply(new SimulatedJvm.Settings(name, service, subnet, host, random.split()));
+        SimulatedJvm jvm = version.apply(new SimulatedJvm.Settings(name, service, subnet, host, random.split(), false));
         jvms.add(jvm);
         jvm.start(random.nextLong(random.nextBoolean() ? SECOND : SECOND / 100));
     }

@@ -1,5 +1,7 @@
 package io.dunlin.compatibility.fleet;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.SimulatedGossip;
 import io.dunlin.gossip.Table;
@@ -76,14 +78,14 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
 
     private final Queue<Runnable> updates = new ArrayDeque<>();
 
-    record Settings(String name, String service, Cidr subnet, SimulatedHost host, RandomGenerator random) {}
+    record Settings(String name, String service, Cidr subnet, SimulatedHost host, RandomGenerator random, boolean isInSwarm) {}
 
     SimulatedJvm(Settings settings) {
         this.name = settings.name();
         this.service = settings.service();
         this.subnet = settings.subnet();
         this.host = settings.host();
-        this.gossip = new SimulatedGossip(name, host, host, settings.random());
+        this.gossip = new SimulatedGossip(name, host, host, settings.random(), settings.isInSwarm());
         var rejections = new RejectionLog(name);
         this.services = new KnownServices(name, host::nanoTime, rejections, new ErrorLog(name), () -> {}, () -> {});
         this.peers = new GossipedPeers(
@@ -213,6 +215,13 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
                 : other.endpoint != null
                         && new Route.Remote(other.host.address, other.endpoint.mac())
                                 .equals(table.get().route(VNI.value(), address.high(), address.low()));
+    }
+
+    final Set<String> livePeers() {
+        return peers.nodes().stream()
+                .filter(node -> !node.hasFailed())
+                .map(GossipedPeers.KnownNode::name)
+                .collect(Collectors.toSet());
     }
 
     final Identity identityAt(IpAddress address) {

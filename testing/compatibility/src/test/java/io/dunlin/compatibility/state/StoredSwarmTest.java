@@ -106,6 +106,8 @@ class StoredSwarmTest {
         }
         await(() -> state().isExtended());
         ask(MANAGER, about("swarm-require-verified"));
+        ask(MANAGER, about("swarm-heartbeat").put("periodMillis", 20_000));
+        assertThat(state().heartbeat()).hasSeconds(20);
         assertThat(state().level()).isEqualTo(ClusterState.NEWEST_LEVEL);
     }
 
@@ -120,7 +122,7 @@ class StoredSwarmTest {
         }
     }
 
-    /** Describes what format versions 7 and 8 add to a state. */
+    /** Describes what format versions 7 to 9 add to a state. */
     private static List<String> extensions(ClusterState state) {
         var lines = new ArrayList<String>();
         if (!state.isExtended()) {
@@ -146,6 +148,9 @@ class StoredSwarmTest {
         state.tokens()
                 .all()
                 .forEach(token -> lines.add("scoped token " + token.name() + " " + token.hash() + " " + token.scope()));
+        if (state.level() >= ClusterState.HEARTBEAT_LEVEL) {
+            lines.add("heartbeat " + state.heartbeat());
+        }
         if (state.requiresVerified()) {
             lines.add("verified identities are required");
         }

@@ -22,6 +22,7 @@ public final class Candidate {
     private final NodeEntry node;
     private final NodeCapacity capacity;
     private final boolean isLost;
+    private final boolean isSuspected;
     private final boolean isUnresponsive;
     private final boolean isAwaited;
     private final Map<String, Integer> byService = new HashMap<>();
@@ -35,7 +36,8 @@ public final class Candidate {
         this.state = state;
         this.isAwaited = observed.awaited().contains(node.id());
         this.isLost = !isAwaited && observed.lost().contains(node.id());
-        this.isUnresponsive = !isAwaited && observed.unresponsive().contains(node.id());
+        this.isSuspected = !isAwaited && observed.suspected().contains(node.id());
+        this.isUnresponsive = !isAwaited && !isSuspected && observed.unresponsive().contains(node.id());
         this.freeMilliCpus = capacity.resources().milliCpus();
         this.freeMemory = capacity.resources().memoryBytes();
     }
@@ -82,7 +84,7 @@ public final class Candidate {
 
     /** Returns whether the node is expected back soon. It keeps its tasks, but they serve no requests until then. */
     public boolean isAway() {
-        return isAwaited || capacity.kinds().contains(TaskKinds.RESTARTING);
+        return isAwaited || isSuspected || capacity.kinds().contains(TaskKinds.RESTARTING);
     }
 
     /** Returns whether this node is being drained, so that its tasks must be rescheduled on other nodes. */
@@ -164,7 +166,7 @@ public final class Candidate {
      */
     public String rejectionReason(Requirements task) {
         DesiredTasks desired = task.desired();
-        if (isLost) {
+        if (isLost || isSuspected) {
             return "lost";
         }
         if (isUnresponsive) {

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
@@ -16,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks the nodes that are down but expected back, so that their tasks are not rescheduled yet: those that have not
- * come up since this manager started, and those that have announced a restart. Not thread-safe.
+ * come up since this manager started, those that have announced a restart, and those whose outage may be short. Not
+ * thread-safe.
  */
 final class ExpectedNodes {
     /** How long the other nodes have to come up after this manager has started and the swarm has a leader. */
@@ -85,17 +87,36 @@ final class ExpectedNodes {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the lost nodes, except for those that have announced a restart and may still complete it. */
-    Set<String> overdue(Set<String> lost, Set<String> restarting) {
+    /** Returns the lost nodes whose grace period is over. */
+    Set<String> overdue(ClusterState state, Set<String> lost, Set<String> restarting) {
         long now = host.nanoClock().getAsLong();
         lostSince.keySet().retainAll(lost);
         var overdue = new HashSet<String>();
         for (String node : lost) {
-            boolean isRestarting = restarting.contains(node);
-            if (now - lostSince.computeIfAbsent(node, _ -> now) >= RESTART_GRACE.toNanos() || !isRestarting) {
+            Duration grace = gracePeriod(state, node, restarting.contains(node));
+            if (now - lostSince.computeIfAbsent(node, _ -> now) >= grace.toNanos()) {
                 overdue.add(node);
             }
         }
         return overdue;
+    }
+
+    private static Duration gracePeriod(ClusterState state, String node, boolean isRestarting) {
+        Duration usual = Heartbeat.gracePeriod(state.heartbeat());
+        if (isRestarting) {
+            return usual.compareTo(RESTART_GRACE) > 0 ? usual : RESTART_GRACE;
+        }
+        return hasShutDown(state, node) ? Duration.ZERO : usual;
+    }
+
+    /** Returns whether a node has announced its shutdown, which proves that its silence is no outage. */
+    static boolean hasShutDown(ClusterState state, String node) {
+        NodeCapacity capacity = state.capacities().get(node);
+        return capacity != null && TaskKinds.isShutDown(capacity);
+    }
+
+    /** Forgets the grace periods, because this node is not the leader. */
+    void reset() {
+        lostSince.clear();
     }
 }

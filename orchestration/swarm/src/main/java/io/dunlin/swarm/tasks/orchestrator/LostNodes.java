@@ -1,5 +1,7 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
+import io.dunlin.cluster.state.Heartbeat;
+import java.util.HashSet;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -23,7 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Detects the nodes whose tasks must be rescheduled. A node is considered lost only if gossip reports it down and no
+ * Detects the nodes whose tasks are rescheduled after a grace period ({@link ExpectedNodes}).
+ * A node is considered lost only if gossip reports it down and no
  * manager has contact with it. Either signal alone may indicate a partial network failure, during which the node's
  * tasks keep working. Runs on its own thread, because probes block.
  */
@@ -56,6 +59,12 @@ final class LostNodes implements AutoCloseable {
      * nodes and their managers busy for seconds, and rescheduling their tasks would prolong it.
      */
     private static final long LARGE_SWARM_GRACE_NANOS = Duration.ofSeconds(15).toNanos();
+
+    /** The number of other nodes that are probed along with a suspect, to show that the leader is not cut off itself. */
+    private static final int WITNESSES = 3;
+
+    /** How many grace periods a leader that nobody answers waits, before it believes that all others have failed. */
+    private static final int ISOLATED_PERIODS = 3;
 
     private static final String PROBING = "cannot determine which nodes are down";
 
@@ -175,13 +184,26 @@ final class LostNodes implements AutoCloseable {
         if (due.isEmpty()) {
             return;
         }
-        Set<String> found = manager.probe(due);
+        List<String> expected = manager.read(state -> nodes.stream()
+                .map(NodeEntry::id)
+                .filter(id -> !id.equals(member.node()) && !lost.contains(id) && !ExpectedNodes.hasShutDown(state, id))
+                .toList());
+        var asked = new HashSet<>(due);
+        if (!lost.containsAll(due)) {
+            expected.stream().filter(id -> !due.contains(id)).limit(WITNESSES).forEach(asked::add);
+        }
+        Set<String> found = manager.probe(asked);
+        long graceNanos = nodes.size() > Roster.LARGE_SWARM ? LARGE_SWARM_GRACE_NANOS : 0;
+        if (found.isEmpty() && expected.size() > 1) {
+            // A single manager stays the leader when it is cut off, which is likelier than several failures at once.
+            Duration period = Heartbeat.gracePeriod(manager.read(ClusterState::heartbeat));
+            graceNanos = Math.max(graceNanos, ISOLATED_PERIODS * period.toNanos());
+        }
         int weight = manager.unreachableManagers().isEmpty() ? FULL_PROBE_WEIGHT : 1;
         long after = host.nanoClock().getAsLong();
         for (String id : due) {
             Probe before = probes.getOrDefault(id, new Probe(after, 0, after));
-            boolean isInGrace =
-                    nodes.size() > Roster.LARGE_SWARM && after - before.silentSince() < LARGE_SWARM_GRACE_NANOS;
+            boolean isInGrace = after - before.silentSince() < graceNanos;
             int limit = isInGrace && before.misses() < MAX_MISSES ? MAX_MISSES - 1 : MAX_MISSES;
             probes.put(
                     id,

@@ -125,8 +125,8 @@ public final class Orchestrator implements AutoCloseable {
     private Map<String, String> waiting = new HashMap<>();
 
     /** The inputs of the latest scheduling pass. Scheduling is skipped while they are unchanged. */
-    private record PlanInputs(long changes, Set<String> lost, Set<String> unresponsive, Set<String> awaited) {
-        static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of(), Set.of());
+    private record PlanInputs(long changes, Set<String> lost, Set<String> suspected, Set<String> unresponsive, Set<String> awaited) {
+        static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of(), Set.of(), Set.of());
     }
 
     /**
@@ -233,6 +233,7 @@ public final class Orchestrator implements AutoCloseable {
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
                 reaper.reset();
+                expected.reset();
                 succeeded();
                 idleFor = awaited.isEmpty() ? LeaderRounds.UNTIL_EVENT : Duration.ZERO;
                 return isLeading;
@@ -307,7 +308,11 @@ public final class Orchestrator implements AutoCloseable {
         Set<String> down = lost.current();
         timers.setSilent(
                 Stream.of(down, awaited, restarting).flatMap(Set::stream).collect(Collectors.toSet()));
-        return new PlanInputs(state.changes(), expected.overdue(down, restarting), timers.unresponsiveNodes(), awaited);
+        Set<String> overdue = expected.overdue(state, down, restarting);
+        Set<String> suspected = down.stream()
+                .filter(node -> !overdue.contains(node) && !restarting.contains(node))
+                .collect(Collectors.toSet());
+        return new PlanInputs(state.changes(), overdue, suspected, timers.unresponsiveNodes(), awaited);
     }
 
     private Step plan(ClusterState state, PlanInputs inputs) {
@@ -316,7 +321,7 @@ public final class Orchestrator implements AutoCloseable {
         }
         return TaskPlanner.plan(
                 state,
-                new Observed(inputs.lost(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
+                new Observed(inputs.lost(), inputs.suspected(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
                 parsed,
                 () -> Identifiers.next(host.random()),
                 host.clock().millis());

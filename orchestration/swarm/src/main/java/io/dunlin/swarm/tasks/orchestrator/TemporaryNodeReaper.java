@@ -1,5 +1,7 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
+import io.dunlin.cluster.state.Heartbeat;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
@@ -29,7 +31,7 @@ import java.util.stream.Collectors;
 final class TemporaryNodeReaper {
     private static final PrintableLog LOG = PrintableLog.of(TemporaryNodeReaper.class);
 
-    /** How long a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
+    /** The least time for which a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
     static final Duration GRACE = Duration.ofSeconds(15);
 
     /** How long the rotation after a departure waits for nodes that reach no manager. */
@@ -74,8 +76,9 @@ final class TemporaryNodeReaper {
                         .toList());
         lostSince.keySet().retainAll(lost);
         long now = host.nanoClock().getAsLong();
+        long graceNanos = Math.max(GRACE.toNanos(), Heartbeat.gracePeriod(leader.read(ClusterState::heartbeat)).toNanos());
         for (NodeEntry node : vanished) {
-            if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= GRACE.toNanos()
+            if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= graceNanos
                     && leader.change(new Command.RemoveTemporaryNode(node.id())) instanceof Outcome.Done) {
                 LOG.info(
                         log,

@@ -97,7 +97,7 @@ final class TaskSwarm {
     }
 
     TaskPlanner.Step plan() {
-        var observed = new Observed(lost, unresponsive, Set.of(), Map.of());
+        var observed = new Observed(lost, Set.of(), unresponsive, Set.of(), Map.of());
         return TaskPlanner.plan(state, observed, parsed, () -> "t%06d".formatted(ids++), nowMillis);
     }
 

@@ -95,6 +95,7 @@ class JobsTest {
         String lost = agents.node(tasks.getLast());
         agents.setAvailability(agents.node(tasks.getFirst()), Availability.DRAIN);
         agents.setUp(lost, false);
+        agents.run(15);
         assertThat(running()).containsExactly(tasks.getLast());
         remove(lost);
         agents.restartLeader();
@@ -119,6 +120,7 @@ class JobsTest {
         agents.round();
         String lost = agents.nodesInUse().getFirst();
         agents.setUp(lost, false);
+        agents.run(15);
         assertThat(running()).singleElement().extracting(agents::node).isNotEqualTo(lost);
     }
 }

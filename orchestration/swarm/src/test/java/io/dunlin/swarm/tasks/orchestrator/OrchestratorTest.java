@@ -287,6 +287,8 @@ class OrchestratorTest {
         gossipMembers.remove("c");
         round();
         assertThat(tasks()).as("one missed probe is not enough").hasSize(3);
+        converge();
+        swarm.time.advance(Duration.ofSeconds(15));
 
         converge();
         assertThat(nodesOfDesiredTasks()).hasSize(3).doesNotContain(c.node());
@@ -298,6 +300,42 @@ class OrchestratorTest {
         converge();
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
         assertThat(orchestrator.lostNodes().current()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, 30})
+    void aLostNodeKeepsItsTaskForThreeHeartbeatsButGetsNoNewOnes(int seconds) {
+        swarm.commit(swarm.leader, new Command.SetHeartbeat(Duration.ofSeconds(seconds)));
+        create(Replicas.of(3));
+        converge();
+        partitionNodeC();
+        gossipMembers.remove("c");
+        converge();
+        swarm.updateService(V1, Replicas.of(6));
+        swarm.time.advance(Duration.ofSeconds(3L * seconds).minusMillis(1));
+        converge();
+        assertThat(nodesOfDesiredTasks()).hasSize(6).containsOnlyOnce(c.node());
+
+        swarm.time.advance(Duration.ofMillis(1));
+        converge();
+        assertThat(nodesOfDesiredTasks()).hasSize(6).doesNotContain(c.node());
+    }
+
+    @Test
+    void aLeaderThatNobodyAnswersWaitsAMinuteBeforeItTakesOverAllTasks() {
+        create(Replicas.of(3));
+        converge();
+        partitionNodeC();
+        b.cutOff(true);
+        agents.remove(b);
+        gossipMembers.clear();
+        for (int i = 0; i < 12; i++) {
+            converge();
+            assertThat(nodesOfDesiredTasks()).contains(b.node(), c.node());
+            swarm.time.advance(Duration.ofSeconds(5));
+        }
+        converge();
+        assertThat(nodesOfDesiredTasks()).containsOnly(swarm.leader.node());
     }
 
     @Test

@@ -65,7 +65,7 @@ class ReschedulingTest {
         create(V1, Replicas.of(1));
         agents.setUp(firstNode(), false);
         agents.fails = (_, _) -> agents.ended() == 0;
-        agents.run(10);
+        agents.run(25);
         assertThat(agents.wanted()).singleElement().matches(task -> task.isRunning() && task.attempts() == 3);
     }
 
@@ -86,14 +86,14 @@ class ReschedulingTest {
     }
 
     @Test
-    void aLargeSwarmWaitsFifteenSecondsForASilentNode() {
+    void aLargeSwarmWaitsFifteenSecondsLongerForASilentNode() {
         for (int i = 0; i < Roster.LARGE_SWARM; i++) {
             agents.nodes.put("idle" + i, swarm.join("idle" + i, Role.WORKER));
             agents.setUp("idle" + i, true);
         }
         create(V1, Replicas.of(3));
         agents.setUp("x", false);
-        agents.run(14);
+        agents.run(29);
         assertThat(agents.nodesInUse()).containsExactly("x", "y", "z");
         agents.run(3);
         assertThat(agents.nodesInUse()).hasSize(3).doesNotContain("x");

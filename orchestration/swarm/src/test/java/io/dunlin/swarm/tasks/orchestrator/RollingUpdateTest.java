@@ -147,7 +147,7 @@ class RollingUpdateTest {
         agents.run(5);
         String lost = agents.node(agents.wanted().getLast());
         agents.setUp(lost, false);
-        agents.run(10);
+        agents.run(25);
         assertThat(agents.programs()).containsExactly("broken", "v1");
         assertThat(agents.nodesInUse()).doesNotContain(lost);
     }
