@@ -15,6 +15,7 @@ gossip:                      # discovers nodes and endpoints; if omitted, only r
   advertise: 203.0.113.1     # address announced to other nodes; default: the listen address
   keyFile: /etc/dunlin/keys  # gossip encryption keys in base64, one per line, primary key first
   profile: lan               # probe timing: lan, wan or local; the same on all hosts
+  gracePeriod: 15s           # how long connections to a failed node are kept
   label: production          # cluster name; default: none
   compression: true
 relay:                       # forwarding for members that cannot reach each other; docs/networks/nat.md

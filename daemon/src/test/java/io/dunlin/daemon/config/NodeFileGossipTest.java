@@ -89,7 +89,7 @@ class NodeFileGossipTest {
                 "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: create it with \"overlay-node keys create FILE\"");
         assertRejected(
                 GOOD + "gossip: {seeds: []}\n",
-                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, label,"
+                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod, label,"
                         + " compression");
     }
 
