@@ -1,5 +1,8 @@
 package io.dunlin.agent.launch;
 
+import io.dunlin.agent.patch.IsolatedTls;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.gossip.links.streams.TlsEngines;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.node.AgentNode;
 import io.dunlin.agent.options.AgentOptions;
@@ -43,6 +46,9 @@ import java.util.function.BiFunction;
  */
 public final class Launcher {
     private static final long POLL_MILLIS = 100;
+
+    /** The start loads classes in deep recursions, so it does not depend on the application's {@code -Xss}. */
+    private static final long STACK_BYTES = 1 << 20;
 
     /** Bounds the exit if the node hangs. The node's own limits, for draining and for leaving, add up to less. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
@@ -96,6 +102,9 @@ public final class Launcher {
     private void prepareJvm() throws IOException {
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
+        var tls = new IsolatedTls(instrumentation);
+        Tls.useProvider(tls);
+        TlsEngines.useProvider(tls);
         if (Runtime.getRuntime().availableProcessors() > 1) {
             newThread("dunlin-preload", StartClasses::preload).start();
         }
@@ -198,7 +207,7 @@ public final class Launcher {
     }
 
     private Thread newThread(String name, Runnable task) {
-        var thread = new Thread(threads, task, name, 0, false);
+        var thread = new Thread(threads, task, name, STACK_BYTES, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(Launcher.class.getClassLoader());
         return thread;

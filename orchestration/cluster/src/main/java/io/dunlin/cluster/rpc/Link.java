@@ -20,7 +20,6 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A TLS connection that carries frames, each prefixed with a 4-byte length. Only one thread may read; any thread may
@@ -167,9 +166,12 @@ public final class Link implements Closeable {
         return frame;
     }
 
-    static byte[] encodeResponse(byte @Nullable [] content, String rejection) {
-        var out = new ByteWriter().bool(content != null);
-        return (content == null ? out.string(rejection) : out.byteArray(content)).toBytes();
+    static byte[] encodeResponse(byte[] content) {
+        return new ByteWriter().bool(true).byteArray(content).toBytes();
+    }
+
+    static byte[] encodeRejection(RejectedException rejection) {
+        return rejection.writeTo(new ByteWriter().bool(false)).toBytes();
     }
 
     /**
@@ -184,7 +186,7 @@ public final class Link implements Closeable {
         try {
             var reply = new ByteReader(receive(MAX_FRAME_BYTES));
             if (!reply.bool()) {
-                throw new RejectedException(reply.string());
+                throw RejectedException.read(reply);
             }
             return new ByteReader(reply.byteArray());
         } catch (MalformedBytesException e) {
