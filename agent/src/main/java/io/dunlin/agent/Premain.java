@@ -100,7 +100,9 @@ public final class Premain {
             return "SUN_STANDARD".equals(System.getProperty("sun.java.launcher"));
         }
         String module = System.getProperty("jdk.module.main", "");
-        return module.startsWith("jdk.") || module.startsWith("java.") ? !main.matches(JDK_PROGRAMS) : main.matches(TOOLS);
+        return module.startsWith("jdk.") || module.startsWith("java.")
+                ? !main.matches(JDK_PROGRAMS)
+                : main.matches(TOOLS);
     }
 
     /** Returns whether {@code java -jar} runs this jar, or a copy of it under any name. */
@@ -111,7 +113,10 @@ public final class Premain {
         }
         try (JarFile jar = new JarFile(path, false)) {
             Manifest manifest = jar.getManifest();
-            return manifest != null && Premain.class.getName().equals(manifest.getMainAttributes().getValue("Main-Class"));
+            return manifest != null
+                    && Premain.class
+                            .getName()
+                            .equals(manifest.getMainAttributes().getValue("Main-Class"));
         } catch (IOException e) {
             return false; // The launcher reports a jar that it cannot read.
         }

@@ -31,6 +31,7 @@ final class ControlOptions {
     }
 
     Path socket() throws IOException {
-        return NodeSelection.socket(Optional.ofNullable(node), Optional.ofNullable(control), "start a node with \"overlay-node run\"");
+        return NodeSelection.socket(
+                Optional.ofNullable(node), Optional.ofNullable(control), "start a node with \"overlay-node run\"");
     }
 }

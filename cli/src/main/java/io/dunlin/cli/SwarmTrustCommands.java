@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import picocli.CommandLine.Mixin;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -104,7 +104,8 @@ final class SwarmTrustCommands {
         @Override
         void validate() {
             if (heartbeat.period().isEmpty() && expiry == null && !requiresVerified) {
-                throw new BadInput("nothing to update: specify --dispatcher-heartbeat, --cert-expiry or --require-verified");
+                throw new BadInput(
+                        "nothing to update: specify --dispatcher-heartbeat, --cert-expiry or --require-verified");
             }
             seconds = expiry == null ? null : seconds("--cert-expiry", expiry);
         }

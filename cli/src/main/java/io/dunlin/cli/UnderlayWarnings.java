@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.net.NetworkInterface;
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,10 +44,13 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, Map<Cidr, String>
             nodes.entrySet().stream()
                     .filter(node -> Cidr.parse(subnet).contains(node.getValue()))
                     .findFirst()
-                    .map(node -> "subnet " + subnet + " overlaps the underlay (node " + node.getKey() + " has " + node.getValue() + ")")
+                    .map(node -> "subnet " + subnet + " overlaps the underlay (node " + node.getKey() + " has "
+                            + node.getValue() + ")")
                     .or(() -> HostRoutes.overlap(Cidr.parse(subnet), routes))
-                    .ifPresent(overlap -> warnings.add("warning: " + overlap
-                            + ": workloads in this network cannot reach underlay hosts in that range. Choose another --subnet"));
+                    .ifPresent(
+                            overlap -> warnings.add(
+                                    "warning: " + overlap
+                                            + ": workloads in this network cannot reach underlay hosts in that range. Choose another --subnet"));
         }
         if (network.swarm() != null && mtu != 0 && network.mtu() > mtu) {
             warnings.add("warning: the network needs an underlay MTU of " + network.mtu() + ", and this host's is "

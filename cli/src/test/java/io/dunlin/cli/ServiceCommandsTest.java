@@ -258,11 +258,13 @@ class ServiceCommandsTest {
         String value = "x".repeat(131_069);
         node.ok("service create --name large --replicas 0 -e A=" + value + " box");
         node.ok("service update --env-add B=" + value + " large");
-        assertThat(node.run("service update --env-add C=xxx" + value + " large").err()).contains("131071");
+        assertThat(node.run("service update --env-add C=xxx" + value + " large").err())
+                .contains("131071");
         String label = "a=" + "x".repeat(65_535);
         node.ok("service update --label-add " + label + " large");
         node.ok("network create --label " + label + " labeled");
-        assertThat(node.run("service create --name huge box" + (" " + value).repeat(17)).err())
+        assertThat(node.run("service create --name huge box" + (" " + value).repeat(17))
+                        .err())
                 .contains("the request is too large: the maximum is 2097152 bytes");
     }
 

@@ -1,16 +1,19 @@
 package io.dunlin.cli;
 
-import io.dunlin.vxlan.wire.Cidr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class UnderlayWarningsTest {
-    private final UnderlayWarnings underlay = new UnderlayWarnings(Map.of("h1", IpAddress.parse("192.168.39.1")), 1500, Map.of(Cidr.parse("10.8.0.0/16"), "eth1", Cidr.parse("10.9.0.0/24"), "dunlin0"));
+    private final UnderlayWarnings underlay = new UnderlayWarnings(
+            Map.of("h1", IpAddress.parse("192.168.39.1")),
+            1500,
+            Map.of(Cidr.parse("10.8.0.0/16"), "eth1", Cidr.parse("10.9.0.0/24"), "dunlin0"));
 
     private List<String> about(String subnet, int underlayMtu) {
         var ofSwarm = new NetworksReply.SwarmDetails("id", true, false, Map.of(), List.of(), List.of());

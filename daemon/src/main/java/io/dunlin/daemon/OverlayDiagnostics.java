@@ -53,7 +53,8 @@ public final class OverlayDiagnostics {
             Path path = ControlPath.checked(ControlPath.writable(node.name(), System.getenv()));
             var routes = new RouteTable(() -> List.of(
                     Route.of(GetStatus.class, _ -> status(node)),
-                    Route.of(Explain.class, request -> explain(overlay, request)).rejectingConflicts()));
+                    Route.of(Explain.class, request -> explain(overlay, request))
+                            .rejectingConflicts()));
             ControlServer server = ControlServer.start(routes, path);
             return server::close;
         } catch (BadInput e) {
@@ -85,7 +86,8 @@ public final class OverlayDiagnostics {
      */
     public static Closeable openStatusPort(Overlay overlay, InetSocketAddress listen) throws IOException {
         try {
-            WebServer server = StatusSite.serve(new HostPort(listen.getHostString(), listen.getPort()), new Status(overlay));
+            WebServer server =
+                    StatusSite.serve(new HostPort(listen.getHostString(), listen.getPort()), new Status(overlay));
             return server::close;
         } catch (BadInput e) {
             throw new IOException("cannot open the status port " + e.getMessage(), e);

@@ -44,7 +44,8 @@ class OverlayDiagnosticsTest {
                 var _ = OverlayDiagnostics.openStatusPort(overlay, PORT);
                 var stalled = new Socket(PORT.getAddress(), PORT.getPort())) {
             stalled.getOutputStream().write('G');
-            assertThatThrownBy(() -> OverlayDiagnostics.openStatusPort(overlay, PORT)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> OverlayDiagnostics.openStatusPort(overlay, PORT))
+                    .isInstanceOf(IOException.class);
             assertThat(send("GET /metrics")).contains("dunlin_");
             assertThat(send("POST /readyz")).startsWith("HTTP/1.1 405");
             assertThat(send("GET /status")).startsWith("HTTP/1.1 404");
@@ -61,9 +62,13 @@ class OverlayDiagnosticsTest {
         try (Overlay overlay = program().service("web").start();
                 var _ = overlay.serverSocketFactory().createServerSocket(80);
                 var _ = OverlayDiagnostics.openControlSocket(overlay);
-                var client = ControlClient.connect(NodeSelection.socket(Optional.of(overlay.node().name()), Optional.empty(), ""))) {
-            assertThat(StatusText.lines(client.send(new GetStatus()))).anyMatch(line -> line.startsWith("service overlay/web"));
-            assertThat(client.send(new Explain(overlay.node().name() + ":80", null, null)).verdict()).isEqualTo(ExplainReply.REACHABLE);
+                var client = ControlClient.connect(
+                        NodeSelection.socket(Optional.of(overlay.node().name()), Optional.empty(), ""))) {
+            assertThat(StatusText.lines(client.send(new GetStatus())))
+                    .anyMatch(line -> line.startsWith("service overlay/web"));
+            assertThat(client.send(new Explain(overlay.node().name() + ":80", null, null))
+                            .verdict())
+                    .isEqualTo(ExplainReply.REACHABLE);
         }
     }
 }

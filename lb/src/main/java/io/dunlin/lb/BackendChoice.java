@@ -34,7 +34,8 @@ final class BackendChoice {
      * @param mayTry whether the flow may be a trial of an avoided backend, because it would be redispatched
      */
     @Nullable
-    Member first(VirtualService service, FlowKey client, int backendPort, boolean mayTry, ServiceTable services, long now) {
+    Member first(
+            VirtualService service, FlowKey client, int backendPort, boolean mayTry, ServiceTable services, long now) {
         set(client, backendPort, null, services, now);
         Candidates candidates = service.candidates(key.isIpv4());
         Member member = candidates.select(key);

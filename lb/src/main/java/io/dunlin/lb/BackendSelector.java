@@ -1,11 +1,11 @@
 package io.dunlin.lb;
 
-import java.util.function.Predicate;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendSelector {

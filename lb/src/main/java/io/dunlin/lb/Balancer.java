@@ -4,7 +4,6 @@ import io.dunlin.vxlan.UnreachableAnswer;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
@@ -262,8 +261,9 @@ public final class Balancer {
             ServiceTable table = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
             if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
-                boolean mayTry = isRedispatchable(batch, index, service) && shard.handshakes().size() < Handshakes.CAPACITY;
-Member member = choice.first(service, key, target, mayTry, table, nowNanos);
+                boolean mayTry = isRedispatchable(batch, index, service)
+                        && shard.handshakes().size() < Handshakes.CAPACITY;
+                Member member = choice.first(service, key, target, mayTry, table, nowNanos);
                 if (member == null) {
                     return false;
                 }
@@ -319,9 +319,9 @@ Member member = choice.first(service, key, target, mayTry, table, nowNanos);
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
             TcpFlow.onClientSegment(batch, index, packet.transport, shard, record, service, ticks, table);
-if (redispatcher != null && isRedispatchable(batch, index, service)) {
-redispatcher.onSyn(batch, index, key, shard, record, table, nowNanos);
-}
+            if (redispatcher != null && isRedispatchable(batch, index, service)) {
+                redispatcher.onSyn(batch, index, key, shard, record, table, nowNanos);
+            }
         } else {
             // Traffic in only one direction does not establish a flow.
             FlowRecord.setLastSeen(shard.records(), FlowShard.offset(record), ticks);
@@ -340,9 +340,9 @@ redispatcher.onSyn(batch, index, key, shard, record, table, nowNanos);
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
-if (hideAnswer(batch, index, shard, nowNanos)) {
-return true;
-}
+            if (hideAnswer(batch, index, shard, nowNanos)) {
+                return true;
+            }
             int record = shard.findByBackend(key, from.sourceHigh, from.sourceLow, packet.sourcePort, true);
             if (record == NONE || FlowRecord.service(shard.records(), FlowShard.offset(record)) != service.id()) {
                 return false;
@@ -434,9 +434,9 @@ return true;
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
-if (hideAnswer(batch, index, shard, nowNanos)) {
-return true;
-}
+            if (hideAnswer(batch, index, shard, nowNanos)) {
+                return true;
+            }
             int record = shard.findByBackend(key, from.sourceHigh, from.sourceLow, packet.sourcePort, false);
             if (record == NONE) {
                 return false;

@@ -1,8 +1,8 @@
 package io.dunlin.lb;
 
-import java.util.function.Predicate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,9 @@ final class Candidates {
     /** Returns a backend that passes the filter, on another node if no preferred local one does, or else null. */
     @Nullable
     Member substitute(FlowKey client, Predicate<Member> filter) {
-        int index = selector == null ? BackendSelector.NONE : selector.substitute(client.clientHigh, client.clientLow, filter);
+        int index = selector == null
+                ? BackendSelector.NONE
+                : selector.substitute(client.clientHigh, client.clientLow, filter);
         if (index != BackendSelector.NONE) {
             return members[index];
         }

@@ -37,8 +37,11 @@ final class FlowKey {
     }
 
     boolean isSame(FlowKey other) {
-        return clientPort == other.clientPort && clientLow == other.clientLow && clientHigh == other.clientHigh
-                && vni == other.vni && protocol == other.protocol;
+        return clientPort == other.clientPort
+                && clientLow == other.clientLow
+                && clientHigh == other.clientHigh
+                && vni == other.vni
+                && protocol == other.protocol;
     }
 
     /** Returns whether the address is the client's own, so that a flow to it is a hairpin flow. */

@@ -139,7 +139,9 @@ final class FlowShard {
     boolean isRedispatching(int record) {
         int at = offset(record);
         Handshake handshake = handshakes.find(
-                FlowRecord.key(records(), at, scratchKey), FlowRecord.service(records(), at), FlowRecord.vipPort(records(), at));
+                FlowRecord.key(records(), at, scratchKey),
+                FlowRecord.service(records(), at),
+                FlowRecord.vipPort(records(), at));
         return handshake != null && !handshake.isAccepted;
     }
 

@@ -1,7 +1,7 @@
 package io.dunlin.lb;
 
-import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.ToLongFunction;
@@ -246,9 +246,11 @@ public final class FlowTable {
     }
 
     /** Returns whether the client has no other flow to the backend with the same ports, whose replies would look alike. */
-    static boolean isFree(FlowShard shard, FlowKey key, Member member, int backendPort, long nowNanos, ServiceTable services) {
+    static boolean isFree(
+            FlowShard shard, FlowKey key, Member member, int backendPort, long nowNanos, ServiceTable services) {
         IpAddress backend = member.address(key.isIpv4());
-        return isFree(shard, key, backend.high(), backend.low(), backendPort, key.isClient(backend), nowNanos, services);
+        return isFree(
+                shard, key, backend.high(), backend.low(), backendPort, key.isClient(backend), nowNanos, services);
     }
 
     /** Removes a flow from a shard that the caller has locked. Both ends of an open TCP connection will be reset. */
@@ -259,7 +261,8 @@ public final class FlowTable {
         }
         Memory records = shard.records();
         int at = FlowShard.offset(record);
-        if (FlowRecord.protocol(records, at) == IpProtocol.TCP && FlowState.isEstablished(FlowRecord.state(records, at))) {
+        if (FlowRecord.protocol(records, at) == IpProtocol.TCP
+                && FlowState.isEstablished(FlowRecord.state(records, at))) {
             shard.pendingResets().add(records, at);
         }
         shard.remove(record);

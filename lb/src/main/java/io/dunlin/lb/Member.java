@@ -15,7 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param flows the number of flows, updated while holding the lock of the flow's shard
  * @param history what handshakes have shown about the backend
  */
-record Member(int id, int serviceId, Backend backend, Readiness readiness, boolean isRemoved, AtomicInteger flows, BackendHistory history) {
+record Member(
+        int id,
+        int serviceId,
+        Backend backend,
+        Readiness readiness,
+        boolean isRemoved,
+        AtomicInteger flows,
+        BackendHistory history) {
     static Member create(int id, int serviceId, Backend backend) {
         return new Member(id, serviceId, backend, Readiness.READY, false, new AtomicInteger(), new BackendHistory());
     }

@@ -1,13 +1,13 @@
 package io.dunlin.lb;
 
-import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.lb.Handshake.Attempt;
 import io.dunlin.lb.Handshake.Outcome;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -219,7 +219,8 @@ public final class Redispatcher {
         }
         FlowTable.remove(shard, record, table);
         int ticks = FlowClock.ticks(now);
-        record = flows.insert(shard, key, handshake.service, handshake.vipPort, member, handshake.backendPort, ticks, table);
+        record = flows.insert(
+                shard, key, handshake.service, handshake.vipPort, member, handshake.backendPort, ticks, table);
         if (record != FlowShard.NONE) {
             FlowRecord.setToBackend(shard.records(), FlowShard.offset(record), handshake.nextSequence);
         }

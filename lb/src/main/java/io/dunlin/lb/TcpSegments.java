@@ -87,7 +87,7 @@ final class TcpSegments {
 
     private static int write(Memory memory, int ip, FiveTuple tuple, int sequence, int acknowledgment, int flags) {
         int tcp = writeIp(memory, ip, tuple.addresses, TcpHeader.LENGTH);
-        TcpHeader.write(memory, tcp, tuple.sourcePort,  tuple.destinationPort, sequence, acknowledgment, flags);
+        TcpHeader.write(memory, tcp, tuple.sourcePort, tuple.destinationPort, sequence, acknowledgment, flags);
         writeChecksum(memory, ip, tcp, TcpHeader.LENGTH);
         return tcp;
     }
@@ -110,7 +110,8 @@ final class TcpSegments {
             Ipv6Header.write(
                     memory,
                     ip,
-length,                    IpProtocol.TCP,
+                    length,
+                    IpProtocol.TCP,
                     TTL,
                     addresses.sourceHigh,
                     addresses.sourceLow,

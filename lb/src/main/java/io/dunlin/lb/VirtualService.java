@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -157,7 +157,8 @@ final class VirtualService {
         for (Member member : members) {
             for (AvoidedPort port : member.history().avoided(nowNanos)) {
                 if (member.isHealthy() && isServed(port.port(), nowNanos)) {
-                    avoided.computeIfAbsent(member.backend(), _ -> new ArrayList<>()).add(port);
+                    avoided.computeIfAbsent(member.backend(), _ -> new ArrayList<>())
+                            .add(port);
                 }
             }
         }
@@ -166,7 +167,8 @@ final class VirtualService {
 
     private boolean isServed(int port, long nowNanos) {
         return members.stream()
-                .anyMatch(each -> each.isHealthy() && each.isOpen(port) && !each.history().isAvoided(port, nowNanos));
+                .anyMatch(each ->
+                        each.isHealthy() && each.isOpen(port) && !each.history().isAvoided(port, nowNanos));
     }
 
     /** Returns the backends that are eligible for a new flow. */

@@ -1,7 +1,5 @@
 package io.dunlin.lb;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.dunlin.lb.Balancer.Verdict.ANSWERED;
 import static io.dunlin.lb.Balancer.Verdict.PASSED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
@@ -24,6 +22,8 @@ import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the node removes flows: after a timeout, or when a backend fails, is removed or drains. */
 @Timeout(60)
@@ -52,7 +52,8 @@ class FlowSweepTest {
         AddressPort backend = bench.connect(CLIENT);
         bench.advanceTime(Duration.ofHours(3));
         if (isFoundByAPacket) {
-            assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(ANSWERED);
+            assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1)))
+                    .isEqualTo(ANSWERED);
         }
         assertThat(bench.sweepAll()).isEqualTo(2);
         assertReset(0, VIP, CLIENT, 5000, 1000);

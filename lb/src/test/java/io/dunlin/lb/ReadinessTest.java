@@ -1,7 +1,5 @@
 package io.dunlin.lb;
 
-import java.util.function.IntUnaryOperator;
-import io.dunlin.vxlan.wire.IpProtocol;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.BalancerFixture.backend;
@@ -11,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,13 +160,14 @@ class ReadinessTest {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         int selections = 100_000;
         var choice = new BackendChoice(bench.flows);
-FlowKey key = bench.flows.newKey();
-IntUnaryOperator select = client -> {
-key.set(BalancerFixture.VNI, IpProtocol.TCP, 0, client, 1);
-Member chosen = choice.first(web, key, TARGET, true, bench.services.getPlain(), bench.now);
-return Objects.requireNonNull(chosen).id() - web.members().getFirst().id();
-};
-int sum = select.applyAsInt(0);
+        FlowKey key = bench.flows.newKey();
+        IntUnaryOperator select = client -> {
+            key.set(BalancerFixture.VNI, IpProtocol.TCP, 0, client, 1);
+            Member chosen = choice.first(web, key, TARGET, true, bench.services.getPlain(), bench.now);
+            return Objects.requireNonNull(chosen).id()
+                    - web.members().getFirst().id();
+        };
+        int sum = select.applyAsInt(0);
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int client = 1; client < selections; client++) {
             sum += select.applyAsInt(client);

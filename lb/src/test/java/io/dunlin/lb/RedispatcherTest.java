@@ -1,18 +1,5 @@
 package io.dunlin.lb;
 
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.dunlin.vxlan.packet.DropReason;
-import java.util.HashMap;
-import java.util.stream.IntStream;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import java.util.Map;
-import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.packet.PacketBatch;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import io.dunlin.vxlan.wire.TcpHeader;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.dunlin.lb.BalancerFixture.CLIENT;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
@@ -25,9 +12,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.Counter;
+import io.dunlin.vxlan.packet.DropReason;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.Ipv4Header;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.TcpHeader;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RedispatcherTest {
     private static final AddressPort ONE = BalancerFixture.backendEnd(1, TARGET);
@@ -56,7 +56,8 @@ class RedispatcherTest {
         assertConnectedTo(TWO);
         assertThat(avoided()).containsExactly("web.1 [8080/tcp (refused)]");
         assertThat(bench.counters.get(Counter.SYNS_REDISPATCHED)).isOne();
-        assertThat(bench.services.getPlain().flows(BalancerFixture.VNI, "web", "web.1")).isZero();
+        assertThat(bench.services.getPlain().flows(BalancerFixture.VNI, "web", "web.1"))
+                .isZero();
         assertThat(after(1000)).isEmpty();
         assertThat(redispatcher.isPending()).isFalse();
     }
@@ -85,7 +86,8 @@ class RedispatcherTest {
         assertThat(accept(winner, CLIENT)).isEqualTo(Verdict.REWRITTEN);
         assertThat(accept(loser, CLIENT)).isEqualTo(Verdict.DROPPED);
         assertThat(after(0)).containsExactly(new Sent(CLIENT, loser, RST | ACK));
-        assertThat(TcpHeader.sequence(bench.batch.memory(), bench.batch.transport(0))).isEqualTo(1000);
+        assertThat(TcpHeader.sequence(bench.batch.memory(), bench.batch.transport(0)))
+                .isEqualTo(1000);
         assertThat(accept(winner, CLIENT)).as("a retransmission").isEqualTo(Verdict.REWRITTEN);
         assertConnectedTo(winner);
         assertThat(after(3000)).isEmpty();
@@ -115,8 +117,11 @@ class RedispatcherTest {
 
     @Test
     void otherPortsAndUdpStillUseAnAvoidedBackend() {
-        bench.change(web -> web.port(ServicePort.tcp(81)).port(ServicePort.udp(TARGET)).preferLocal());
-        assertThat(connect(Set.of(ONE))).as("a remote backend replaces the local one").hasSize(2);
+        bench.change(web ->
+                web.port(ServicePort.tcp(81)).port(ServicePort.udp(TARGET)).preferLocal());
+        assertThat(connect(Set.of(ONE)))
+                .as("a remote backend replaces the local one")
+                .hasSize(2);
         bench.out(tcp(CLIENT, new AddressPort(VIP.address(), 81), SYN));
         assertThat(bench.destination().address()).isEqualTo(ONE.address());
         bench.out(TestPackets.udp(CLIENT, new AddressPort(VIP.address(), TARGET), 1));
@@ -131,16 +136,22 @@ class RedispatcherTest {
         assertThat(attempts(20, Set.of(own))).containsOnlyKeys(second);
         after(1000);
         assertThat(attempts(20, Set.of())).containsOnlyKeys(own);
-        bench.change(web -> web.backends(web.backends().stream().filter(each -> !each.addresses().contains(own.address())).toList()));
+        bench.change(web -> web.backends(web.backends().stream()
+                .filter(each -> !each.addresses().contains(own.address()))
+                .toList()));
         assertThat(connect(Set.of())).containsExactly(second);
     }
 
     @ParameterizedTest
     @CsvSource({"3, 3", "9, 8"})
     void ifAllAttemptsAreRefusedTheClientIsRefusedAtOnce(int backends, int attempts) {
-        bench.change(web -> web.backends(IntStream.rangeClosed(1, backends).mapToObj(BalancerFixture::backend).toList()));
+        bench.change(web -> web.backends(IntStream.rangeClosed(1, backends)
+                .mapToObj(BalancerFixture::backend)
+                .toList()));
         var tried = new ArrayList<AddressPort>();
-        for (AddressPort to = syn(CLIENT); !to.equals(CLIENT); to = after(0).getFirst().to()) {
+        for (AddressPort to = syn(CLIENT);
+                !to.equals(CLIENT);
+                to = after(0).getFirst().to()) {
             assertThat(tried).doesNotContain(to);
             tried.add(to);
             refuse(to, CLIENT);

@@ -71,7 +71,16 @@ public final class NodeOptions {
      */
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(
-                advertise, rules, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
+                advertise,
+                rules,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -93,7 +102,16 @@ public final class NodeOptions {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
         return new NodeOptions(
-                advertise, gateway, timeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
+                advertise,
+                gateway,
+                timeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /**
@@ -132,7 +150,8 @@ public final class NodeOptions {
      * networks that it creates have no owner. This option has no effect in a swarm.
      */
     public NodeOptions selfAssigning() {
-        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod);
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
@@ -152,7 +171,16 @@ public final class NodeOptions {
             throw new IllegalArgumentException("invalid grace period " + period + ": expected 0 to 1 hour");
         }
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, period);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                period);
     }
 
     /** Returns how long load-balanced connections to a failed node stay open. */
@@ -264,7 +292,16 @@ public final class NodeOptions {
                     + " as the data-path address: expected the unicast address of one host");
         }
         return new NodeOptions(
-                parsed, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
+                parsed,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod);
     }
 
     /**
@@ -327,7 +364,16 @@ public final class NodeOptions {
     @Override
     public int hashCode() {
         return Objects.hash(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning, gracePeriod);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod);
     }
 
     @Override

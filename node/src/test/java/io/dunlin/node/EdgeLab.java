@@ -1,9 +1,9 @@
 package io.dunlin.node;
 
 import io.dunlin.testkit.NamespaceLab;
-import java.net.InetSocketAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -54,7 +54,13 @@ final class EdgeLab implements AutoCloseable {
                     .host(OUT, "203.0.113.10/24", "2001:db8:113::10/64")
                     .namespace("node-client")
                     .namespace("node-backend");
-            lab.run(LINUX, "sysctl", "-w", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1", "net.ipv6.conf.default.accept_dad=0")
+            lab.run(
+                            LINUX,
+                            "sysctl",
+                            "-w",
+                            "net.ipv4.ip_forward=1",
+                            "net.ipv6.conf.all.forwarding=1",
+                            "net.ipv6.conf.default.accept_dad=0")
                     .orFail();
             addKernelWorkload("linux-client", 1);
             addKernelWorkload("linux-backend", 2);
@@ -82,7 +88,11 @@ final class EdgeLab implements AutoCloseable {
 
     private Process startNode() {
         Process started = JavaProgram.start(
-                lab, NODE, EdgeLab.class, lab.path("node-client").toString(), lab.path("node-backend").toString());
+                lab,
+                NODE,
+                EdgeLab.class,
+                lab.path("node-client").toString(),
+                lab.path("node-backend").toString());
         var _ = JavaProgram.await(started.inputReader(StandardCharsets.UTF_8), READY);
         return started;
     }

@@ -115,13 +115,14 @@ enum EdgeScenario {
 
     private static String writeToClosed(Ends<Socket> ends) throws Exception {
         ends.server().close();
-        return read(ends.client()) + ", and writing " + observe(() -> {
-            byte[] data = noise(STREAM_BYTES);
-            for (int i = 0; i < 100; i++) {
-                ends.client().getOutputStream().write(data);
-            }
-            return "succeeds";
-        });
+        return read(ends.client()) + ", and writing "
+                + observe(() -> {
+                    byte[] data = noise(STREAM_BYTES);
+                    for (int i = 0; i < 100; i++) {
+                        ends.client().getOutputStream().write(data);
+                    }
+                    return "succeeds";
+                });
     }
 
     /** Sends no data, because a retransmission would take the place of the probes. */

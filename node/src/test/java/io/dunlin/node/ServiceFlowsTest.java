@@ -1,6 +1,5 @@
 package io.dunlin.node;
 
-import io.dunlin.node.assembly.NodeAssembly;
 import static io.dunlin.node.ServiceNodes.BACKEND;
 import static io.dunlin.node.ServiceNodes.attach;
 import static io.dunlin.node.ServiceNodes.awaitBackends;
@@ -12,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.ServicePort;
+import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.Counter;
@@ -135,7 +135,15 @@ class ServiceFlowsTest {
                 parts.services.setGracePeriod(() -> Duration.ofMillis(100));
             }
             two.parts().membership.member().orElseThrow().simulateCrash();
-            await(() -> parts.networks.find(onOne.vni().value()).orElseThrow().catalog().forwardingStatus("web").orElseThrow().backends().stream()
+            await(() -> parts
+                    .networks
+                    .find(onOne.vni().value())
+                    .orElseThrow()
+                    .catalog()
+                    .forwardingStatus("web")
+                    .orElseThrow()
+                    .backends()
+                    .stream()
                     .anyMatch(backend -> backend.state() == Backend.State.UNHEALTHY));
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(here) == 1);

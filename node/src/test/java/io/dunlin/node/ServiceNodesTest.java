@@ -125,7 +125,12 @@ class ServiceNodesTest {
             Backend lost = Objects.requireNonNull(
                     Objects.requireNonNull(service(onOne, "web")).backend("web.2"));
             assertThat(lost.state()).as("it keeps its flows").isEqualTo(Backend.State.DRAINING);
-            assertThat(onOne.services().status("web").orElseThrow().backends().getLast().state())
+            assertThat(onOne.services()
+                            .status("web")
+                            .orElseThrow()
+                            .backends()
+                            .getLast()
+                            .state())
                     .isEqualTo(Backend.State.UNHEALTHY);
         }
     }

@@ -52,7 +52,8 @@ class KeyFileRotationTest {
 
     /** Changes a program's file, and makes calls until its ring has changed. */
     private void change(Overlay program, List<String> keys, Overlay peer) throws IOException {
-        KeyRing ring = Objects.requireNonNull(Objects.requireNonNull(program.node().config().gossip()).keyRing());
+        KeyRing ring = Objects.requireNonNull(
+                Objects.requireNonNull(program.node().config().gossip()).keyRing());
         List<KeyRing.Key> before = ring.keys();
         mount(program.node().name(), keys);
         await(() -> {
@@ -63,7 +64,8 @@ class KeyFileRotationTest {
 
     private static void call(Overlay client, Overlay server) {
         try (ServerSocket listener = server.serverSocketFactory().createServerSocket(0);
-                Socket socket = client.socketFactory().createSocket(server.node().name(), listener.getLocalPort());
+                Socket socket =
+                        client.socketFactory().createSocket(server.node().name(), listener.getLocalPort());
                 Socket accepted = listener.accept()) {
             socket.getOutputStream().write(42);
             assertThat(accepted.getInputStream().read()).isEqualTo(42);
@@ -84,7 +86,8 @@ class KeyFileRotationTest {
                 }
                 change(late, step, early);
             }
-            assertThatThrownBy(() -> start(List.of(OLD), early.joinAddress(), late.joinAddress()).close())
+            assertThatThrownBy(() -> start(List.of(OLD), early.joinAddress(), late.joinAddress())
+                            .close())
                     .isInstanceOf(JoinRefusedException.class);
             call(early, late);
         }

@@ -142,7 +142,10 @@ final class Receiver {
 
     /** Returns whether a segment is a keep-alive probe. A zero-window probe looks the same, but meets a closed window. */
     boolean isKeepAliveProbe(Segment segment) {
-        return segment.sequence == next - 1 && segment.length() == 0 && promised - next >= 1 << shift && available() == 0;
+        return segment.sequence == next - 1
+                && segment.length() == 0
+                && promised - next >= 1 << shift
+                && available() == 0;
     }
 
     /**

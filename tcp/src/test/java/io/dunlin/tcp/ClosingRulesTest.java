@@ -172,7 +172,9 @@ class ClosingRulesTest {
     }
 
     private void takeProbe(TcpConnection connection) {
-        assertThat(script.take(FLAG_ACK, connection.nextExpected() - 1, script.own, 1000, 0).all()).hasSize(1);
+        assertThat(script.take(FLAG_ACK, connection.nextExpected() - 1, script.own, 1000, 0)
+                        .all())
+                .hasSize(1);
     }
 
     @Test

@@ -273,9 +273,15 @@ final class NodeMeters {
                                         (count, state) -> series.add(
                                                 count, network, service.spec().name(), state[0])))),
                 Meter.gauge(
-"dunlin_service_avoided_backends", "", "Healthy backends that this node avoids, because they fail connections.", List.of("network", "service"),
-(snapshot, series) -> snapshot.networks().forEach(network -> network.avoided().forEach((service, count) -> series.add(count, network.name(), service)))),
-Meter.gauge("dunlin_service_connections",
+                        "dunlin_service_avoided_backends",
+                        "",
+                        "Healthy backends that this node avoids, because they fail connections.",
+                        List.of("network", "service"),
+                        (snapshot, series) -> snapshot.networks()
+                                .forEach(network -> network.avoided()
+                                        .forEach((service, count) -> series.add(count, network.name(), service)))),
+                Meter.gauge(
+                        "dunlin_service_connections",
                         "",
                         "Connections from this node's clients to services.",
                         List.of("network", "service"),

@@ -1,7 +1,5 @@
 package io.dunlin.metrics;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeStats;
@@ -13,7 +11,9 @@ import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.vxlan.io.Traffic;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -48,22 +48,28 @@ record NodeSnapshot(
             int staticEndpoints,
             Traffic traffic,
             List<ServiceStatus> services,
-Map<String, Long> avoided,
+            Map<String, Long> avoided,
             List<PolicyMeters.Policy> policies) {
         static Network of(OverlayNetwork network) {
-List<ServiceStatus> services = network.services().all();
-var avoided = new LinkedHashMap<String, Long>();
-for (ServiceStatus service : services) {
-String name = service.spec().name();
-avoided.put(name, service.backends().stream().map(network.services().avoided(name)).filter(ports -> !ports.isEmpty()).count());
-}
-return new Network(
+            List<ServiceStatus> services = network.services().all();
+            var avoided = new LinkedHashMap<String, Long>();
+            for (ServiceStatus service : services) {
+                String name = service.spec().name();
+                avoided.put(
+                        name,
+                        service.backends().stream()
+                                .map(network.services().avoided(name))
+                                .filter(ports -> !ports.isEmpty())
+                                .count());
+            }
+            return new Network(
                     network.spec().name(),
                     network.endpoints().size(),
                     network.peers().count(),
                     network.remotes().size(),
                     network.traffic(),
-                    services, avoided,
+                    services,
+                    avoided,
                     PolicyMeters.Policy.allOf(network.policies()));
         }
     }

@@ -1,6 +1,5 @@
 package io.dunlin.agent.endpoint;
 
-import java.util.function.IntConsumer;
 import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
@@ -17,6 +16,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /** Presents an attached endpoint to the patches. Its subnets stay the overlay's after the node has closed. Thread-safe. */
 public final class EndpointOverlay implements Overlay, AutoCloseable {
@@ -32,8 +32,13 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final Thread watcher;
 
     /** Starts to watch the network's names. */
-    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall, NamePolicy policy, IntConsumer managementPorts) {
-this.managementPorts = managementPorts;
+    public EndpointOverlay(
+            OverlayNetwork network,
+            Endpoint endpoint,
+            EndpointFirewall firewall,
+            NamePolicy policy,
+            IntConsumer managementPorts) {
+        this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
         this.sockets = endpoint.socketHost();

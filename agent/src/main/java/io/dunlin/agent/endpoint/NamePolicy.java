@@ -36,7 +36,8 @@ public record NamePolicy(Optional<String> domain, Set<String> declared) {
         boolean isService = isDomain(host.substring(labels[0].length() + 1)) && isOnOverlay.test(labels[0]);
         // Without the domain, only a declared service counts, or a peer could take route-66.com with the service "com".
         boolean isPod = labels.length == 2
-                ? declared.contains(labels[1]) && STATEFUL_POD.matcher(labels[0]).matches()
+                ? declared.contains(labels[1])
+                        && STATEFUL_POD.matcher(labels[0]).matches()
                 : isDomain(labels[2]) && isOnOverlay.test(labels[1]);
         return isService || isPod ? Optional.of(labels[0]) : Optional.empty();
     }

@@ -13,7 +13,6 @@ import io.dunlin.daemon.text.ExplainText;
 import io.dunlin.daemon.text.JsonText;
 import io.dunlin.daemon.text.StatusText;
 import io.dunlin.gossip.wire.PrintableText;
-import io.dunlin.ipam.Usage;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;

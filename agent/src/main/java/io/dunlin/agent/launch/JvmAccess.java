@@ -1,6 +1,5 @@
 package io.dunlin.agent.launch;
 
-import java.util.Objects;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
@@ -8,6 +7,7 @@ import java.lang.module.FindException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +74,8 @@ final class JvmAccess {
         Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // The JDK fills the slot on first use.
         Runnable[] slots;
         try {
-            slots = (Runnable[]) javaBase.field(javaBase.type("java.lang.Shutdown"), "hooks", Runnable[].class).get(null);
+            slots = (Runnable[]) javaBase.field(javaBase.type("java.lang.Shutdown"), "hooks", Runnable[].class)
+                    .get(null);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("the JDK's shutdown hooks are not accessible", e);
         }

@@ -1,17 +1,17 @@
 package io.dunlin.agent.launch;
 
-import io.dunlin.agent.patch.IsolatedTls;
-import io.dunlin.cluster.identity.Tls;
-import io.dunlin.gossip.links.streams.TlsEngines;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.node.AgentNode;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.agent.options.IgnoredSettings;
+import io.dunlin.agent.patch.IsolatedTls;
 import io.dunlin.agent.patch.JvmPatches;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
 import io.dunlin.agent.sockets.SocketPatches;
+import io.dunlin.cluster.identity.Tls;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.gossip.links.streams.TlsEngines;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;

@@ -1,6 +1,5 @@
 package io.dunlin.agent.node;
 
-import java.util.function.UnaryOperator;
 import io.dunlin.agent.log.Console;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.ControlSocket;
@@ -36,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves the daemon's control API for the JVM's node, without the commands that would take the endpoint away from the

@@ -21,6 +21,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -30,7 +31,6 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
-import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -115,7 +115,8 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
+        var overlay =
+                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);
@@ -221,8 +222,8 @@ public final class AgentNode {
         Map<Cidr, String> routes = HostRoutes.list();
         for (Cidr subnet : network.subnets()) {
             HostRoutes.overlap(subnet, routes)
-                    .ifPresent(overlap -> Console.warn(
-                            overlap + ", so this JVM cannot reach those hosts: create the network with another subnet"));
+                    .ifPresent(overlap -> Console.warn(overlap
+                            + ", so this JVM cannot reach those hosts: create the network with another subnet"));
         }
     }
 
@@ -241,7 +242,8 @@ public final class AgentNode {
         }
     }
 
-    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay) throws IOException {
+    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay)
+            throws IOException {
         FileReload reload = Objects.requireNonNull(networks);
         NodePlan plan = reload.rules().plan();
         Optional<ControlSocket> control = new AgentControl(

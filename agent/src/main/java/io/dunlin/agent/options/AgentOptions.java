@@ -103,7 +103,15 @@ public record AgentOptions(
     private void checkCombination(OptionValues values) {
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
-            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.ADVERTISE, Option.DATA_PATH_PORT, Option.SUBNET);
+            reject(
+                    values,
+                    Option.CONFIG,
+                    advice,
+                    Option.KEY_FILE,
+                    Option.ADDRESS,
+                    Option.ADVERTISE,
+                    Option.DATA_PATH_PORT,
+                    Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }

@@ -58,6 +58,11 @@ enum Option {
     }
 
     boolean isRepeatable() {
-        return this == JOIN || this == SUBNET || this == ALLOW_FROM || this == LABEL || this == HOST_PORT || this == OVERLAY_NAME;
+        return this == JOIN
+                || this == SUBNET
+                || this == ALLOW_FROM
+                || this == LABEL
+                || this == HOST_PORT
+                || this == OVERLAY_NAME;
     }
 }

@@ -80,7 +80,8 @@ final class OptionValues {
         return switch (similar) {
             case LABEL -> !name.startsWith(Option.LABEL.name());
             case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
-            case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME -> similar.name().startsWith(name + "_");
+            case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME ->
+                similar.name().startsWith(name + "_");
             default -> false;
         };
     }

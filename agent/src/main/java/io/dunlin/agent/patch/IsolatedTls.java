@@ -55,7 +55,8 @@ public final class IsolatedTls extends ClassLoader implements Supplier<Provider>
             }
             instrumentation.redefineModule(JAVA_BASE, Set.of(), exports, Map.of(), Set.of(), Map.of());
             try {
-                provider = (Provider) loadClass(PACKAGE + ".SunJSSE").getConstructor().newInstance();
+                provider = (Provider)
+                        loadClass(PACKAGE + ".SunJSSE").getConstructor().newInstance();
             } catch (ReflectiveOperationException e) {
                 throw new UnsupportedJdkException("its TLS provider cannot be loaded (" + e + ")", e);
             }
@@ -124,7 +125,9 @@ public final class IsolatedTls extends ClassLoader implements Supplier<Provider>
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String type, boolean isInterface) {
-            if (!KEY_SERVICES.contains(owner) || !name.equals("getInstance") || !type.startsWith("(Ljava/lang/String;)")) {
+            if (!KEY_SERVICES.contains(owner)
+                    || !name.equals("getInstance")
+                    || !type.startsWith("(Ljava/lang/String;)")) {
                 super.visitMethodInsn(opcode, owner, name, type, isInterface);
                 return;
             }

@@ -40,8 +40,12 @@ public final class JvmPatches {
      * @throws UnsupportedJdkException if this JDK lacks anything that a patch needs
      */
     public static JvmPatches prepare(Instrumentation instrumentation, PatchGroup... additional) {
-        List<PatchGroup> groups = new ArrayList<>(
-                List.of(new HostLookupPatches(), new NamePatches(), new InterfacePatches(), new ChannelPatches(), new PropertyPatches()));
+        List<PatchGroup> groups = new ArrayList<>(List.of(
+                new HostLookupPatches(),
+                new NamePatches(),
+                new InterfacePatches(),
+                new ChannelPatches(),
+                new PropertyPatches()));
         groups.addAll(List.of(additional));
 
         JavaBase javaBase = new JavaBase(instrumentation);

@@ -18,11 +18,15 @@ final class PropertyPatches implements PatchGroup {
     private static final int JDK = Runtime.version().feature();
     private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.";
     private static final Set<String> READ_BY_EVERY_NODE = Set.of(
-            "java.net.preferIPv4Stack", "java.net.preferIPv6Addresses", "jdk.net.hosts.file", "java.security.egd",
-            "java.security.properties", "java.nio.channels.spi.SelectorProvider");
+            "java.net.preferIPv4Stack",
+            "java.net.preferIPv6Addresses",
+            "jdk.net.hosts.file",
+            "java.security.egd",
+            "java.security.properties",
+            "java.nio.channels.spi.SelectorProvider");
 
-    private static final Patch SET = Patch.before(
-            "static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
+    private static final Patch SET =
+            Patch.before("static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
@@ -59,7 +63,9 @@ final class PropertyPatches implements PatchGroup {
         }
         try {
             // Java 17 lacks this method, and the pool refuses if the property was also given with -D.
-            ForkJoinPool.class.getMethod("setParallelism", int.class).invoke(ForkJoinPool.commonPool(), Integer.parseInt(value));
+            ForkJoinPool.class
+                    .getMethod("setParallelism", int.class)
+                    .invoke(ForkJoinPool.commonPool(), Integer.parseInt(value));
             return true;
         } catch (ReflectiveOperationException | NumberFormatException e) {
             Console.log(Console.Level.DEBUG, "cannot resize the common pool", e);

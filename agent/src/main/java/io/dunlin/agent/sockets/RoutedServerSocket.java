@@ -2,7 +2,6 @@ package io.dunlin.agent.sockets;
 
 import io.dunlin.nio.routing.ListenerBinder;
 import io.dunlin.nio.routing.ListenerPorts;
-import java.util.Objects;
 import io.dunlin.nio.routing.Routing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +14,7 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,8 @@ class RoutedServerSocket extends ForwardingSocket {
             }
             var ports = new Ports();
             SocketDelegate host = current();
-            ListenerBinder.Bound bound = ListenerBinder.bindTcp(router.routing(), new InetSocketAddress(local, localPort), ports);
+            ListenerBinder.Bound bound =
+                    ListenerBinder.bindTcp(router.routing(), new InetSocketAddress(local, localPort), ports);
             if (bound.side() == Routing.Side.OVERLAY) {
                 use(Objects.requireNonNull(ports.overlay));
                 host.close();

@@ -1,7 +1,7 @@
 package io.dunlin.agent.sockets;
 
-import io.dunlin.nio.routing.ConnectRoute;
 import io.dunlin.agent.patch.Caller;
+import io.dunlin.nio.routing.ConnectRoute;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -21,7 +21,6 @@ import java.util.Optional;
 final class SocketRouter {
     static final InetAddress WILDCARD = new InetSocketAddress(0).getAddress();
 
-
     private final Overlay overlay;
     private final Routing routing;
     private final PlatformSockets platform;
@@ -44,7 +43,9 @@ final class SocketRouter {
 
     /** Reports a port if the JDK's JMX agent is binding it. Only the caller tells, because some of its ports are random. */
     void beforeListening(int port) {
-        if (StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.jmxremote.")))) {
+        if (StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.jmxremote.")))) {
             overlay.onManagementPort(port);
         }
     }

@@ -1,6 +1,5 @@
 package io.dunlin.agent.endpoint;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.NamedEndpoint;
@@ -12,6 +11,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OverlayNamesTest {
@@ -24,7 +24,8 @@ class OverlayNamesTest {
         edit.putEndpoint("localhost", List.of(TWO));
         edit.putService("web", List.of(VIP), List.of(ONE, TWO));
     }));
-    private final OverlayNames names = new OverlayNames("Backend", new NamePolicy(Optional.empty(), Set.of()), () -> zone);
+    private final OverlayNames names =
+            new OverlayNames("Backend", new NamePolicy(Optional.empty(), Set.of()), () -> zone);
 
     private OverlayNames inNamespace(String namespace, String... declared) {
         var policy = new NamePolicy(Optional.of(namespace + ".svc.cluster.local"), Set.of(declared));

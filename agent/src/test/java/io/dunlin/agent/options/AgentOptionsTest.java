@@ -248,16 +248,29 @@ class AgentOptionsTest {
 
     @Test
     void theStatusPortIsOnAllAddressesUnlessOneIsGiven() {
-        assertThat(AgentOptions.parse("status-port=9464", Map.of()).statusPort()).contains(new HostPort("0.0.0.0", 9464));
-        assertThat(AgentOptions.parse("status-port=127.0.0.1:81", Map.of()).statusPort()).contains(new HostPort("127.0.0.1", 81));
-        for (String flag : List.of("status-port=0", "status-port=web:80", "data-path-port=65536", "data-path-port=4790,token-file=t")) {
-            assertThatThrownBy(() -> AgentOptions.parse(flag, Map.of())).isInstanceOf(BadInput.class).hasMessageContaining("-port");
+        assertThat(AgentOptions.parse("status-port=9464", Map.of()).statusPort())
+                .contains(new HostPort("0.0.0.0", 9464));
+        assertThat(AgentOptions.parse("status-port=127.0.0.1:81", Map.of()).statusPort())
+                .contains(new HostPort("127.0.0.1", 81));
+        for (String flag : List.of(
+                "status-port=0", "status-port=web:80", "data-path-port=65536", "data-path-port=4790,token-file=t")) {
+            assertThatThrownBy(() -> AgentOptions.parse(flag, Map.of()))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageContaining("-port");
         }
     }
 
     @Test
     void theVariablesThatKubernetesSetsForServicesAreNoOptions() {
-        var links = Map.of("DUNLIN_PORT", "tcp://10.0.0.5:7946", "DUNLIN_SERVICE_PORT", "7946", "DUNLIN_STATUS_PORT", "tcp://10.0.0.6:9464", "DUNLIN_STATUS_SERVICE_PORT", "9464");
+        var links = Map.of(
+                "DUNLIN_PORT",
+                "tcp://10.0.0.5:7946",
+                "DUNLIN_SERVICE_PORT",
+                "7946",
+                "DUNLIN_STATUS_PORT",
+                "tcp://10.0.0.6:9464",
+                "DUNLIN_STATUS_SERVICE_PORT",
+                "9464");
         assertThat(AgentOptions.parse("", links).statusPort()).isEmpty();
     }
 }

@@ -62,6 +62,9 @@ class IgnoredSettingsTest {
 
     @Test
     void aVariableForMetricsPointsToTheStatusPort() {
-        assertThat(IgnoredSettings.find("", Map.of("DUNLIN_METRICS", "9464"), Set.of())).singleElement().asString().contains("DUNLIN_STATUS_PORT");
+        assertThat(IgnoredSettings.find("", Map.of("DUNLIN_METRICS", "9464"), Set.of()))
+                .singleElement()
+                .asString()
+                .contains("DUNLIN_STATUS_PORT");
     }
 }

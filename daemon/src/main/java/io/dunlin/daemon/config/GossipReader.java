@@ -1,15 +1,15 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.node.NodeOptions;
-import io.dunlin.swarm.spec.Durations;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Locale;

@@ -102,7 +102,8 @@ public final class NodeFile {
         return parse(file, text, InterfaceAddress::require, Optional.empty());
     }
 
-    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces, Optional<String> defaultName) {
+    private static NodePlan parse(
+            String file, String text, Function<String, IpAddress> interfaces, Optional<String> defaultName) {
         var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text), defaultName);
         PlanCheck.checkFile(plan);
         return plan;
@@ -161,7 +162,8 @@ public final class NodeFile {
                 "liveRestore",
                 "associations",
                 "networks");
-        String name = defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
+        String name =
+                defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
         var path = top.mapping(
                 "dataPath",
                 "{address: 192.168.39.1}",

@@ -1,11 +1,11 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -74,10 +74,9 @@ public record ForwardingSpec(
                     endpoint.socketHost().budget(),
                     errors);
         } catch (IOException e) {
-            String hint =
-                    e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)
-                            ? ": choose another port, or 0 for any free port"
-                            : "";
+            String hint = e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)
+                    ? ": choose another port, or 0 for any free port"
+                    : "";
             throw new BadInput((listen == null ? "" : "listen address \"" + listen + "\": ") + OneLine.of(e) + hint, e);
         }
     }

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.request.CallerRequests.Whois;
@@ -56,6 +55,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
 import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
 import io.dunlin.daemon.api.request.TokenRequests.ListTokens;

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.reply.EngineApiReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TrustReply;
@@ -11,6 +10,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.daemon.swarm.EngineApiStatus;

@@ -39,7 +39,8 @@ public final class SwarmPlan {
         }
         String setting = node.addresses().dataPathSetting();
         return (InterfaceAddress.isName(setting)
-                        ? InterfaceAddress.find(setting, IpAddress.parse(node.addresses().advertise()))
+                        ? InterfaceAddress.find(
+                                setting, IpAddress.parse(node.addresses().advertise()))
                         : Optional.of(IpAddress.parse(setting)))
                 .map(address -> of(name, node, setting, address));
     }

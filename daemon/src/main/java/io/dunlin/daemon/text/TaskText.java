@@ -2,7 +2,6 @@ package io.dunlin.daemon.text;
 
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.TasksReply;
-import io.dunlin.ipam.Policy;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.UpdatePolicy;

@@ -41,8 +41,10 @@ public final class StatusSite implements WebServer.Site {
     private StatusSite(Program program) {
         this.program = program;
         for (TextFormat format : TextFormat.values()) {
-            metrics.put(format, new SharedResponse(() -> new SharedResponse.Fresh(
-                    HttpResponse.ok(format.contentType(), program.metrics(format)), METRICS_LIFETIME)));
+            metrics.put(
+                    format,
+                    new SharedResponse(() -> new SharedResponse.Fresh(
+                            HttpResponse.ok(format.contentType(), program.metrics(format)), METRICS_LIFETIME)));
         }
     }
 
@@ -61,7 +63,9 @@ public final class StatusSite implements WebServer.Site {
             case "/livez" -> verdict(whyNotLive());
             case "/readyz" -> verdict(whyNotLive().or(program::whyNotReady));
             case MetricsSite.PATH ->
-                Objects.requireNonNull(metrics.get(TextFormat.accepted(request.headers().get("accept")))).get();
+                Objects.requireNonNull(metrics.get(
+                                TextFormat.accepted(request.headers().get("accept"))))
+                        .get();
             default -> HttpResponse.error(HttpStatus.NOT_FOUND, "expected /livez, /readyz or " + MetricsSite.PATH);
         };
     }

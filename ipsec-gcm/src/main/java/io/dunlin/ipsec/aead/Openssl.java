@@ -1,6 +1,5 @@
 package io.dunlin.ipsec.aead;
 
-import java.util.Locale;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -11,6 +10,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
+import java.util.Locale;
 import java.util.Objects;
 
 /** An AES-GCM engine backed by OpenSSL's libcrypto version 3, which is installed on almost every Linux system. */
@@ -35,7 +35,8 @@ final class Openssl implements AeadEngine {
         if (major != MAJOR) {
             return new AeadEngines.Probe.Missing("OpenSSL", "version " + major + " is not supported: expected 3");
         }
-        String text = String.format(Locale.ROOT, "OpenSSL %d.%d.%d", major, version >>> 20 & 0xff, version >>> 4 & 0xff);
+        String text =
+                String.format(Locale.ROOT, "OpenSSL %d.%d.%d", major, version >>> 20 & 0xff, version >>> 4 & 0xff);
         return new AeadEngines.Probe.Found(new Openssl(text));
     }
 

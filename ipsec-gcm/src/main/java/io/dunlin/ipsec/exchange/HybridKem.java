@@ -1,9 +1,9 @@
 package io.dunlin.ipsec.exchange;
 
-import io.dunlin.ipsec.secret.KeyProviders;
 import static io.dunlin.ipsec.exchange.MlKem.CIPHERTEXT_LENGTH;
 import static io.dunlin.ipsec.exchange.MlKem.ENCAPSULATION_KEY_LENGTH;
 
+import io.dunlin.ipsec.secret.KeyProviders;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;

@@ -27,8 +27,9 @@ final class JdkMlKem implements MlKem {
     @Override
     public Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException {
         PublicKey key = HybridKem.publicKey(ALGORITHM, HEADER, encapsulationKey);
-        KEM.Encapsulated result =
-                KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM)).newEncapsulator(key, random).encapsulate();
+        KEM.Encapsulated result = KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM))
+                .newEncapsulator(key, random)
+                .encapsulate();
         return new Encapsulated(result.encapsulation(), result.key().getEncoded());
     }
 

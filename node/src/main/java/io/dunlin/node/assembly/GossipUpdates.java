@@ -1,7 +1,5 @@
 package io.dunlin.node.assembly;
 
-import java.time.Duration;
-import java.util.Optional;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
@@ -18,7 +16,9 @@ import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.KnownServices;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Applies what other nodes announce, each batch as one change. Thread-safe. */

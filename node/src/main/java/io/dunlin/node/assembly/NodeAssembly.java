@@ -345,8 +345,8 @@ public final class NodeAssembly {
             var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
             var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
-            var catalog =
-                    new ServiceCatalog(lock, state, services, identityUpdates, services.table(), services.directory(), env.nanoClock());
+            var catalog = new ServiceCatalog(
+                    lock, state, services, identityUpdates, services.table(), services.directory(), env.nanoClock());
             var own = new LocalServices(env, lock, membership, state, policies, assignment, services);
             var backends =
                     new LocalBackends(env, lock, membership, state, policies, services, clients, hasOtherNetworks);

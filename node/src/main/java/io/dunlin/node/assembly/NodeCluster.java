@@ -1,11 +1,9 @@
 package io.dunlin.node.assembly;
 
-import java.time.Duration;
-import io.dunlin.gossip.RowChange;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
@@ -39,7 +37,9 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

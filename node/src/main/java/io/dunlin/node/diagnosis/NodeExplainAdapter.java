@@ -1,9 +1,9 @@
 package io.dunlin.node.diagnosis;
 
-import io.dunlin.lb.AvoidedPort;
-import io.dunlin.lb.Backend;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.AvoidedPort;
+import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;

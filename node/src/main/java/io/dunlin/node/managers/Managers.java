@@ -1,8 +1,5 @@
 package io.dunlin.node.managers;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
@@ -10,8 +7,11 @@ import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A node's interface to the swarm managers. In a swarm, the managers make cluster-wide decisions such as address

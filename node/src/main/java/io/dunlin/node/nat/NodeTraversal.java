@@ -371,7 +371,9 @@ public final class NodeTraversal implements PathAgent.Node {
         String line = "node " + env.name() + ": joining as an outbound-only node, because " + check.reason();
         // It is normal that a host admits nothing. One that admits only some of the ports is misconfigured.
         if (List.of(check.gossipTcp(), check.gossipUdp(), check.dataPath()).contains(Port.OPEN)) {
-            LOG.warn("{}; it depends on other members until that is allowed{}", line,
+            LOG.warn(
+                    "{}; it depends on other members until that is allowed{}",
+                    line,
                     check.dataPath() == Port.BLOCKED ? ", or all members use another data-path-port" : "");
         } else {
             LOG.info("{}", line);

@@ -1,19 +1,16 @@
 package io.dunlin.node.network;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.node.network.endpoints.InheritedConnections;
-import io.dunlin.node.state.services.KernelSocket;
-import io.dunlin.node.background.RestartingLoop;
-import java.util.function.Consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.RareEvents;
+import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointGroups;
 import io.dunlin.node.network.endpoints.EndpointRequest;
+import io.dunlin.node.network.endpoints.InheritedConnections;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
@@ -33,17 +30,20 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRole;
+import io.dunlin.node.state.services.KernelSocket;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Attaches and detaches the endpoints of one network on this node. Thread-safe. An endpoint is attached in these steps,
@@ -183,10 +183,12 @@ public final class LocalEndpoints {
             InheritedConnections inherited = inheritedConnections(request, device);
             Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
             if (!inherited.isEmpty()) {
-                Consumer<byte[]> toWorkload = packet -> devices.inject(device, network.vni().value(), packet);
+                Consumer<byte[]> toWorkload =
+                        packet -> devices.inject(device, network.vni().value(), packet);
                 BlockingThreads.builder()
                         .name("dunlin-inherited-connections-" + endpoint.name())
-                        .start(RestartingLoop.of(() -> inherited.probe(attached::staysAttachedFor, this::isTranslated, toWorkload)));
+                        .start(RestartingLoop.of(
+                                () -> inherited.probe(attached::staysAttachedFor, this::isTranslated, toWorkload)));
             }
             return attached;
         } catch (IOException | RuntimeException e) {
@@ -201,8 +203,13 @@ public final class LocalEndpoints {
         // A loose device is for a container that has not started yet.
         if (!(device instanceof MemoryDevice) && request.options().looseDevice().isEmpty()) {
             try {
-                found = env.platform().callInNamespace(endpoint.place(), () -> KernelSocket.read(
-                        "tcp", socket -> socket.state() == KernelSocket.LISTEN || endpoint.addresses().contains(socket.address())));
+                found = env.platform()
+                        .callInNamespace(
+                                endpoint.place(),
+                                () -> KernelSocket.read(
+                                        "tcp",
+                                        socket -> socket.state() == KernelSocket.LISTEN
+                                                || endpoint.addresses().contains(socket.address())));
             } catch (IOException e) {
                 env.errors().record("cannot list the connections of a new endpoint", e);
             }
@@ -213,7 +220,8 @@ public final class LocalEndpoints {
     private boolean isTranslated(IpAddress peer) {
         synchronized (lock) {
             return network.spec().subnetOf(peer).isEmpty()
-                    || services.all(network.vni()).stream().anyMatch(each -> each.spec().vips().contains(peer));
+                    || services.all(network.vni()).stream()
+                            .anyMatch(each -> each.spec().vips().contains(peer));
         }
     }
 

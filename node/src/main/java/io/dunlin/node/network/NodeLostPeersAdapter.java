@@ -1,6 +1,5 @@
 package io.dunlin.node.network;
 
-import io.dunlin.node.state.services.KnownServices;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.log.PrintableLog;
@@ -13,6 +12,7 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.LostPeers;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;

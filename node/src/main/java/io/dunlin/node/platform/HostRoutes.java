@@ -1,6 +1,5 @@
 package io.dunlin.node.platform;
 
-import java.util.Optional;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Lists the destinations that the host has specific routes to. An overlay subnet would hide them from its endpoints. */
 public final class HostRoutes {
@@ -57,9 +57,11 @@ public final class HostRoutes {
     public static Optional<String> overlap(Cidr subnet, Map<Cidr, String> routes) {
         return routes.entrySet().stream()
                 // A daemon on this host may have a TUN device in the same network, which hides nothing.
-                .filter(route -> subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin"))
+                .filter(route ->
+                        subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin"))
                 .findFirst()
-                .map(route -> "subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on " + route.getValue());
+                .map(route -> "subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on "
+                        + route.getValue());
     }
 
     /** The kernel prints an address as a hexadecimal number in the machine's byte order. */

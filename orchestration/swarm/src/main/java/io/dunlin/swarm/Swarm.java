@@ -1,9 +1,9 @@
 package io.dunlin.swarm;
 
-import java.time.Duration;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

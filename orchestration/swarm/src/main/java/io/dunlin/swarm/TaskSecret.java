@@ -40,8 +40,13 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
                             + "\": expected a file name or an absolute path consisting of letters, digits, dots, underscores and hyphens");
         }
         if (uid < 0 || gid < 0 || (mode & ~ALL_PERMISSIONS) != 0) {
-            throw new IllegalArgumentException(
-                    String.format(Locale.ROOT, "secret %s, uid %d, gid %d, mode %04o: IDs must not be negative, and the mode must be at most 0777", source, uid, gid, mode));
+            throw new IllegalArgumentException(String.format(
+                    Locale.ROOT,
+                    "secret %s, uid %d, gid %d, mode %04o: IDs must not be negative, and the mode must be at most 0777",
+                    source,
+                    uid,
+                    gid,
+                    mode));
         }
         target = target.replaceFirst("^" + DIRECTORY + "/(?=[^/]+$)", "");
     }

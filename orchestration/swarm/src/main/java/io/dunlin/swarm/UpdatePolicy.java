@@ -1,9 +1,9 @@
 package io.dunlin.swarm;
 
-import java.util.Locale;
 import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,6 +130,9 @@ public final class UpdatePolicy {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "parallelism %d, delay %s, monitor %s, failure ratio %s, start first %b, on failure %s", settings().toArray());
+        return String.format(
+                Locale.ROOT,
+                "parallelism %d, delay %s, monitor %s, failure ratio %s, start first %b, on failure %s",
+                settings().toArray());
     }
 }

@@ -1,10 +1,10 @@
 package io.dunlin.overlay.attach;
 
-import java.util.concurrent.ConcurrentHashMap;
-import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.TcpStack;
+import io.dunlin.tcp.sockets.SocketHost;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Decides whether the application listens on the overlay, which is the sign that it can serve. Thread-safe. */
 final class ApplicationPorts {
@@ -20,7 +20,8 @@ final class ApplicationPorts {
     }
 
     boolean isListening(SocketHost sockets, long startNanos) {
-        int limit = System.nanoTime() - startNanos < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
+        int limit =
+                System.nanoTime() - startNanos < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
         return sockets.withTcp(TcpStack::listeners).stream().anyMatch(each -> !ignored.contains(each.getPort()))
                 || sockets.withUdp(udp -> udp.hasBoundPortBelow(limit));
     }

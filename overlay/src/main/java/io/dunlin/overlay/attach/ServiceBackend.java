@@ -1,13 +1,13 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.node.OverlayNode;
-import io.dunlin.overlay.join.PeerConfirmation;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class ServiceBackend {
     private boolean isExiting;
 
     ServiceBackend(OverlayNetwork network, Endpoint endpoint, String service, ApplicationPorts ports) {
- this.ports = ports;
+        this.ports = ports;
         this.network = network;
         this.endpoint = endpoint;
         this.service = service;
@@ -115,7 +115,8 @@ final class ServiceBackend {
         }
         PeerConfirmation.Result peers = PeerConfirmation.of(node).await(Duration.ZERO);
         boolean isKnownToAll = node.peers().all().stream()
-                .allMatch(peer -> peer.state() != PeerStatus.State.ALIVE || peers.confirmed().contains(peer.name()));
+                .allMatch(peer -> peer.state() != PeerStatus.State.ALIVE
+                        || peers.confirmed().contains(peer.name()));
         long deadline = System.nanoTime() + MAX_SETTLE_TIME.toNanos();
         Thread.sleep(isKnownToAll ? SETTLE_TIME : MAX_SETTLE_TIME);
         while (sockets.withTcp(TcpStack::hasUnaccepted) && System.nanoTime() - deadline < 0) {

@@ -1,12 +1,12 @@
 package io.dunlin.overlay.input;
 
-import java.util.List;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -48,8 +48,10 @@ public final class InterfaceAddress {
         return inKernelOrder.stream()
                 .sorted(Comparator.comparing((Assigned each) -> !each.address().isIpv4())
                         .thenComparing(each -> each.address().toInetAddress().isLoopbackAddress())
-                        .thenComparing(each -> each.prefixLength() == each.address().bits())
-                        .thenComparing(each -> each.address().isIpv4() ? "" : each.address().toString()))
+                        .thenComparing(
+                                each -> each.prefixLength() == each.address().bits())
+                        .thenComparing(each ->
+                                each.address().isIpv4() ? "" : each.address().toString()))
                 .map(Assigned::address)
                 .findFirst();
     }

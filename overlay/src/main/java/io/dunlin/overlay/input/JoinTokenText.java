@@ -89,8 +89,10 @@ public final class JoinTokenText {
         if (!Files.isRegularFile(file)) {
             return Optional.empty();
         }
-        return SecretAccess.of(file).remedyIfPublic().map(remedy ->
-                "token file " + file + " is readable by all users, who can join the swarm with it: " + remedy);
+        return SecretAccess.of(file)
+                .remedyIfPublic()
+                .map(remedy ->
+                        "token file " + file + " is readable by all users, who can join the swarm with it: " + remedy);
     }
 
     private static byte[] bytes(Path file) {

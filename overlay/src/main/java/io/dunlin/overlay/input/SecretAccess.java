@@ -68,7 +68,8 @@ record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isP
         if (!isProvided) {
             return Optional.of(found + ": expected at most rw-------: chmod 600 " + file);
         }
-        return permissions.contains(PosixFilePermission.GROUP_WRITE) || permissions.contains(PosixFilePermission.OTHERS_WRITE)
+        return permissions.contains(PosixFilePermission.GROUP_WRITE)
+                        || permissions.contains(PosixFilePermission.OTHERS_WRITE)
                 ? Optional.of(found + ", so other users can replace the key: as its owner, run chmod go-w " + file)
                 : Optional.empty();
     }
@@ -78,8 +79,9 @@ record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isP
         if (!permissions.contains(PosixFilePermission.OTHERS_READ) || mount == Mount.SECRET_VOLUME) {
             return Optional.empty();
         }
-        return Optional.of(isProvided || mount == Mount.READ_ONLY
-                ? "provide it with mode 0440 and a group of this user"
-                : "chmod 600 " + file);
+        return Optional.of(
+                isProvided || mount == Mount.READ_ONLY
+                        ? "provide it with mode 0440 and a group of this user"
+                        : "chmod 600 " + file);
     }
 }

@@ -29,7 +29,9 @@ public final class SecretFile {
             throw new BadInput("key file " + file + " is a directory: specify the file that contains the key");
         }
         try {
-            if (Files.exists(file) && !Files.isRegularFile(file) && !SecretAccess.of(file).isOwnerOnly()) {
+            if (Files.exists(file)
+                    && !Files.isRegularFile(file)
+                    && !SecretAccess.of(file).isOwnerOnly()) {
                 throw new BadInput("key file " + file
                         + " is a device or pipe that other users can access: specify a regular file");
             }
@@ -45,9 +47,10 @@ public final class SecretFile {
 
     /** Returns why a secret cannot be read, with the remedy for a mount that only root can read. */
     static String whyUnreadable(IOException failure) {
-        return OneLine.reason(failure) + (failure instanceof AccessDeniedException
-                ? ": make it readable for this user or one of its groups (in Kubernetes, set securityContext.fsGroup)"
-                : "");
+        return OneLine.reason(failure)
+                + (failure instanceof AccessDeniedException
+                        ? ": make it readable for this user or one of its groups (in Kubernetes, set securityContext.fsGroup)"
+                        : "");
     }
 
     /**
@@ -78,7 +81,8 @@ public final class SecretFile {
                     + ", who can read and change the key: chown " + System.getProperty("user.name") + " " + file);
         }
         try {
-            return SecretAccess.of(file).remedyIfPublic()
+            return SecretAccess.of(file)
+                    .remedyIfPublic()
                     .map(remedy -> "key file " + file + " is readable by all users, who can join with it: " + remedy);
         } catch (IOException _) {
             return Optional.empty(); // Reading the file reports this.

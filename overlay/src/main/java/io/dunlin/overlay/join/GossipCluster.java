@@ -174,7 +174,9 @@ final class GossipCluster implements Cluster {
 
     @Override
     public void followSecret(OverlayNode node) throws IOException {
-        Optional<Path> file = settings.file().isPresent() ? settings.file().get().keyFile() : settings.key().flatMap(Secret::file);
+        Optional<Path> file = settings.file().isPresent()
+                ? settings.file().get().keyFile()
+                : settings.key().flatMap(Secret::file);
         GossipConfig gossip = node.config().gossip();
         KeyRing ring = gossip == null ? null : gossip.keyRing();
         if (file.isPresent() && ring != null) {

@@ -74,7 +74,8 @@ public final class FollowedKeys extends FollowedFile {
 
     private String describe() {
         return ring.keys().stream()
-                .map(key -> key.fingerprint() + (retiring.containsKey(key) ? " for up to " + GRACE.toMinutes() + " minutes" : ""))
+                .map(key -> key.fingerprint()
+                        + (retiring.containsKey(key) ? " for up to " + GRACE.toMinutes() + " minutes" : ""))
                 .collect(Collectors.joining(", also accepting ", "using key ", ""));
     }
 

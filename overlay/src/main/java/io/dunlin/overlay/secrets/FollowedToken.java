@@ -22,6 +22,8 @@ public final class FollowedToken extends FollowedFile {
     Optional<String> apply() {
         String previous = token;
         token = JoinTokenText.readValid(file);
-        return token.equals(previous) ? Optional.empty() : Optional.of("this node uses the new token if it must join again");
+        return token.equals(previous)
+                ? Optional.empty()
+                : Optional.of("this node uses the new token if it must join again");
     }
 }

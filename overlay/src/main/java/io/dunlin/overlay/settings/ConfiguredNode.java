@@ -11,4 +11,5 @@ import java.util.Optional;
  * @param needsKey whether gossip without a key is an error
  * @param hasStaticKeys whether the file has security associations, with which a network is encrypted without a gossip key
  */
-public record ConfiguredNode(Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean needsKey, boolean hasStaticKeys) {}
+public record ConfiguredNode(
+        Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean needsKey, boolean hasStaticKeys) {}

@@ -19,9 +19,13 @@ class SecretAccessTest {
         "rw-rw----, true, WRITABLE, refused: .* chmod go-w key",
         "rw-r-----, false, WRITABLE, refused: .* chmod 600 key",
     })
-    void theVerdictDependsOnWhatTheUserCanChange(String mode, boolean isProvided, SecretAccess.Mount mount, String verdict) {
+    void theVerdictDependsOnWhatTheUserCanChange(
+            String mode, boolean isProvided, SecretAccess.Mount mount, String verdict) {
         var access = new SecretAccess(Path.of("key"), PosixFilePermissions.fromString(mode), isProvided, mount);
-        assertThat(access.refusal().map("refused: "::concat).or(() -> access.remedyIfPublic().map("warned: "::concat)).orElse("accepted"))
+        assertThat(access.refusal()
+                        .map("refused: "::concat)
+                        .or(() -> access.remedyIfPublic().map("warned: "::concat))
+                        .orElse("accepted"))
                 .matches(verdict);
     }
 }

@@ -37,7 +37,9 @@ class FollowedFileTest {
     }
 
     private List<String> installed() {
-        return ring.keys().stream().map(key -> Base64.getEncoder().encodeToString(key.getEncoded())).toList();
+        return ring.keys().stream()
+                .map(key -> Base64.getEncoder().encodeToString(key.getEncoded()))
+                .toList();
     }
 
     @Test
@@ -46,7 +48,10 @@ class FollowedFileTest {
             change(keys, String.join("\n", step));
             assertThat(installed()).isEqualTo(step);
         }
-        assertThat(reports).hasSize(3).endsWith("key file " + file + " has changed: using key " + ring.primary().fingerprint());
+        assertThat(reports)
+                .hasSize(3)
+                .endsWith("key file " + file + " has changed: using key "
+                        + ring.primary().fingerprint());
     }
 
     @Test
@@ -78,7 +83,9 @@ class FollowedFileTest {
 
     @Test
     void aBrokenFileChangesNothingAndIsAProblemUntilItIsRepaired() throws IOException {
-        String tooMany = IntStream.range(10, 10 + KeyRing.MAX_KEYS).mapToObj(i -> i + NEW.substring(2)).collect(Collectors.joining("\n"));
+        String tooMany = IntStream.range(10, 10 + KeyRing.MAX_KEYS)
+                .mapToObj(i -> i + NEW.substring(2))
+                .collect(Collectors.joining("\n"));
         for (String broken : List.of("", NEW + "\nnot a key", tooMany)) {
             change(keys, broken);
             assertThat(installed()).containsExactly(OLD);

@@ -1,10 +1,10 @@
 package io.dunlin.tcp.sockets;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 
 /** A server socket that listens on the overlay network. */
 final class OverlayServerSocket extends ServerSocket {

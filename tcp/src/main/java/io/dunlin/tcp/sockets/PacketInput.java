@@ -1,9 +1,9 @@
 package io.dunlin.tcp.sockets;
 
-import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 

@@ -1,11 +1,11 @@
 package io.dunlin.tcp.sockets;
 
-import jdk.net.ExtendedSocketOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import jdk.net.ExtendedSocketOptions;
 
 /** The non-blocking kernel socket of a {@link SocketRelay}. Closing it is idempotent, and delivers its buffered data. */
 public interface RelayedSocket extends Closeable {

@@ -425,4 +425,3 @@ public final class SocketHost implements AutoCloseable {
         return isDetached;
     }
 }
-

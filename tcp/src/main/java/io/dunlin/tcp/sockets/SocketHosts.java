@@ -1,9 +1,9 @@
 package io.dunlin.tcp.sockets;
 
-import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;

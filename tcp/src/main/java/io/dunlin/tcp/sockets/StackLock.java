@@ -1,7 +1,7 @@
 package io.dunlin.tcp.sockets;
 
-import io.dunlin.vxlan.threads.StackHeadroom;
 import io.dunlin.tcp.TcpStack;
+import io.dunlin.vxlan.threads.StackHeadroom;
 import java.io.InterruptedIOException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;

@@ -211,11 +211,12 @@ class SocketRelayTest {
         program.write(ByteBuffer.wrap(new byte[] {7}));
         program.close();
 
-        var _ = host.withTcp(_ -> { // The lock keeps the device from fetching the message before the abort.
-            assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
-            connection.abort();
-            return true;
-        });
+        var _ = host.withTcp(
+                _ -> { // The lock keeps the device from fetching the message before the abort.
+                    assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
+                    connection.abort();
+                    return true;
+                });
 
         assertThat(service.getInputStream().read()).isEqualTo(7);
         assertThatThrownBy(() -> service.getInputStream().read()).isInstanceOf(IOException.class);

@@ -135,7 +135,8 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAPackage("io.dunlin.nio.routing")))
                 .should()
-                .callCodeUnitWhere(target(owner(nameMatching(".*\\.HostFirewall"))).and(target(nameMatching("checkDestination|exposure"))))
+                .callCodeUnitWhere(target(owner(nameMatching(".*\\.HostFirewall")))
+                        .and(target(nameMatching("checkDestination|exposure"))))
                 .because("the option private must not depend on each socket API")
                 .check(CLASSES);
     }

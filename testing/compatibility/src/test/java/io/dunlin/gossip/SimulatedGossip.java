@@ -33,7 +33,8 @@ public final class SimulatedGossip {
                 Duration.ofSeconds(6),
                 lan.streamTimeout(),
                 lan.retransmitMult());
-        GossipConfig config = GossipConfig.named(name).profile(isInSwarm ? lan : profile).tables(TableLimits.DEFAULT);
+        GossipConfig config =
+                GossipConfig.named(name).profile(isInSwarm ? lan : profile).tables(TableLimits.DEFAULT);
         var unused = new SecureRandom(); // Nothing is encrypted.
         this.tables = new Tables(name, clock, random, TableLimits.DEFAULT);
         this.protocol = new Protocol(

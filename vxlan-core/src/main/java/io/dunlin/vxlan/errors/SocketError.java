@@ -75,11 +75,18 @@ public enum SocketError {
                 // No host has an address in "this network" (RFC 1122, 3.2.1.3).
                 case EADDRNOTAVAIL -> messageOf(() -> stream.bind(new InetSocketAddress("0.0.0.1", 0)));
                 case ECONNREFUSED -> messageOf(() -> stream.socket().connect(bound.getLocalAddress(), TIMEOUT_MILLIS));
-                case EMSGSIZE -> messageOf(() -> datagrams.send(ByteBuffer.allocate(OVERSIZED_DATAGRAM), datagrams.bind(loopback).getLocalAddress()));
+                case EMSGSIZE ->
+                    messageOf(() -> datagrams.send(
+                            ByteBuffer.allocate(OVERSIZED_DATAGRAM),
+                            datagrams.bind(loopback).getLocalAddress()));
                 // Linux has no route for TCP to a broadcast address.
-                case ENETUNREACH -> messageOf(() -> stream.socket().connect(new InetSocketAddress("127.255.255.255", 1), TIMEOUT_MILLIS));
+                case ENETUNREACH ->
+                    messageOf(
+                            () -> stream.socket().connect(new InetSocketAddress("127.255.255.255", 1), TIMEOUT_MILLIS));
                 case ECONNRESET, EPIPE -> {
-                    listener.accept().setOption(StandardSocketOptions.SO_LINGER, 0).close();
+                    listener.accept()
+                            .setOption(StandardSocketOptions.SO_LINGER, 0)
+                            .close();
                     bound.configureBlocking(false);
                     String reset = messageOf(() -> fill(bound));
                     yield this == ECONNRESET ? reset : messageOf(() -> fill(bound));

@@ -83,8 +83,7 @@ public enum DropReason {
             "outer header is marked Congestion Experienced, but the inner packet is not ECN-capable (RFC 6040 section 4.2)"),
 
     // ---- egress
-    OUTSIDE_REFUSED(
-            "egress packet targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
+    OUTSIDE_REFUSED("egress packet targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
 
     // ---- isolation
     ISOLATED("packet between an isolated endpoint and another endpoint or a virtual IP of its network"),

@@ -1,5 +1,7 @@
 package io.dunlin.vxlan.errors;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.dunlin.testkit.Program;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 @Tag("slow")
 class SocketErrorTest {
@@ -20,9 +21,32 @@ class SocketErrorTest {
         assumeTrue(Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")), "needs the package libc-l10n");
         assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/de_DE")), "needs the package locales");
         Duration limit = Duration.ofMinutes(1);
-        Program.run(limit, List.of("localedef", "-i", "de_DE", "-f", "ISO-8859-1", locales.resolve("de_DE").toString())).orFail();
+        Program.run(
+                        limit,
+                        List.of(
+                                "localedef",
+                                "-i",
+                                "de_DE",
+                                "-f",
+                                "ISO-8859-1",
+                                locales.resolve("de_DE").toString()))
+                .orFail();
 
-        Program.run(limit, List.of("env", "LOCPATH=" + locales, "LC_ALL=de_DE", "LANGUAGE=de", Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", ""), German.class.getName())).orFail();
+        Program.run(
+                        limit,
+                        List.of(
+                                "env",
+                                "LOCPATH=" + locales,
+                                "LC_ALL=de_DE",
+                                "LANGUAGE=de",
+                                Path.of(System.getProperty("java.home"), "bin", "java")
+                                        .toString(),
+                                "-cp",
+                                System.getProperty("java.class.path")
+                                        + File.pathSeparator
+                                        + System.getProperty("jdk.module.path", ""),
+                                German.class.getName()))
+                .orFail();
     }
 
     /** Classifies the translations in glibc's catalog. */

@@ -15,7 +15,19 @@ class StackHeadroomTest {
     @ParameterizedTest
     @ValueSource(strings = {"-Xint", "-XX:TieredStopAtLevel=1", "-XX:-TieredCompilation"})
     void theCheckFailsLongBeforeTheStackIsFullWithEveryCompiler(String mode) {
-        Program.run(Duration.ofMinutes(1), List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), mode, "-Xbatch", "-cp", System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", ""), Descent.class.getName())).orFail();
+        Program.run(
+                        Duration.ofMinutes(1),
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java")
+                                        .toString(),
+                                mode,
+                                "-Xbatch",
+                                "-cp",
+                                System.getProperty("java.class.path")
+                                        + File.pathSeparator
+                                        + System.getProperty("jdk.module.path", ""),
+                                Descent.class.getName()))
+                .orFail();
     }
 
     /** Fails unless a small frame fits 150 more times where the check first fails. */

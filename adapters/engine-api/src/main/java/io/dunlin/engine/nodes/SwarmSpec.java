@@ -1,11 +1,11 @@
 package io.dunlin.engine.nodes;
 
-import io.dunlin.swarm.spec.Durations;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
 import io.dunlin.swarm.ClusterSettings;
+import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,8 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot, Op
         ObjectNode spec = Json.object().put("Name", NAME);
         spec.putObject("Labels");
         FIXED.forEach(each -> spec.withObjectProperty(each.section()).put(each.name(), each.value()));
-        spec.putObject("Dispatcher").put("HeartbeatPeriod", settings.dispatcherHeartbeat().toNanos());
+        spec.putObject("Dispatcher")
+                .put("HeartbeatPeriod", settings.dispatcherHeartbeat().toNanos());
         spec.putObject("CAConfig")
                 .put("NodeCertExpiry", settings.certificateLifetime().toNanos());
         spec.putObject("TaskDefaults");
@@ -75,7 +76,10 @@ record SwarmSpec(Optional<Duration> certificateLifetime, boolean rotatesRoot, Op
                     "NodeCertExpiry",
                     "expected 1 hour to " + MAX_LIFETIME.toDays() + " days, but got " + lifetime.toMinutes() + " min");
         }
-        return new SwarmSpec(Optional.of(lifetime).filter(each -> !each.isZero()), ca.integer("ForceRotate") != 0, heartbeat(spec.object("Dispatcher")));
+        return new SwarmSpec(
+                Optional.of(lifetime).filter(each -> !each.isZero()),
+                ca.integer("ForceRotate") != 0,
+                heartbeat(spec.object("Dispatcher")));
     }
 
     private static Optional<Duration> heartbeat(JsonFields dispatcher) {

@@ -3,13 +3,13 @@ package io.dunlin.nio.async;
 import io.dunlin.nio.routing.ListenerBinder;
 import io.dunlin.nio.routing.ListenerPorts;
 import io.dunlin.nio.routing.RecordedOptions;
-import java.net.StandardSocketOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.channels.AcceptPendingException;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AsynchronousServerSocketChannel;
@@ -81,7 +81,9 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             if (overlay != null || !bound.local().getAddress().isLoopbackAddress()) {
                 listener = new Listener(
                         bound.local(),
-                        overlay == null ? null : new OverlayPort(overlay, group.poller().watch(overlay, _ -> accepts.retry())),
+                        overlay == null
+                                ? null
+                                : new OverlayPort(overlay, group.poller().watch(overlay, _ -> accepts.retry())),
                         bound.side() == Routing.Side.OVERLAY ? null : new HostAcceptor(host, accepts::retry));
             }
         }
@@ -113,12 +115,14 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
 
         @Override
         public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
-            return (InetSocketAddress) Objects.requireNonNull(host.bind(wanted, backlog).getLocalAddress());
+            return (InetSocketAddress)
+                    Objects.requireNonNull(host.bind(wanted, backlog).getLocalAddress());
         }
 
         @Override
         public boolean reusesPort() throws IOException {
-            return host.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT) && host.getOption(StandardSocketOptions.SO_REUSEPORT);
+            return host.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)
+                    && host.getOption(StandardSocketOptions.SO_REUSEPORT);
         }
     }
 

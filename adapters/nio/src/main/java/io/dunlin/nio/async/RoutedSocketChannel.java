@@ -70,7 +70,8 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             } else {
                 delegate.bind(address);
             }
-            bound = new ConnectRoute.Binding(address, ((InetSocketAddress) Objects.requireNonNull(getLocalAddress())).getPort());
+            bound = new ConnectRoute.Binding(
+                    address, ((InetSocketAddress) Objects.requireNonNull(getLocalAddress())).getPort());
             return this;
         }
     }

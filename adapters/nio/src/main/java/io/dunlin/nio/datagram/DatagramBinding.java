@@ -1,12 +1,12 @@
 package io.dunlin.nio.datagram;
 
-import io.dunlin.nio.routing.ListenerBinder;
-import io.dunlin.nio.routing.ListenerPorts;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_REUSEADDR;
 import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
 import io.dunlin.nio.routing.HostFirewall;
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.tcp.Loopback;

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param moved the client's binding if the connection cannot use it. The client must then release that binding, and pass
  *     an unbound socket of the chosen network to {@link #carryPortOver}
  */
-public record ConnectRoute(boolean isOverlay, InetSocketAddress destination, @Nullable Binding moved) {
+public record ConnectRoute(
+        boolean isOverlay,
+        InetSocketAddress destination,
+        @Nullable Binding moved) {
     /**
      * The local address of a client that was bound before it connects.
      *

@@ -45,7 +45,8 @@ public final class ListenerBinder {
     }
 
     /** Binds a UDP port, whose side also depends on its multicast groups. */
-    public static Bound bindUdp(Routing routing, Side side, InetSocketAddress local, ListenerPorts ports) throws IOException {
+    public static Bound bindUdp(Routing routing, Side side, InetSocketAddress local, ListenerPorts ports)
+            throws IOException {
         return new ListenerBinder(routing, ports, true).bind(side, local);
     }
 
@@ -58,7 +59,9 @@ public final class ListenerBinder {
         if (side == Side.HOST || routing.sockets().isClosed()) {
             return new Bound(Side.HOST, bindHost(local, isForLoopback));
         }
-        return local.getPort() == 0 ? bindFreePort(local, isForLoopback) : bindBoth(local, isForLoopback, ports.reusesPort());
+        return local.getPort() == 0
+                ? bindFreePort(local, isForLoopback)
+                : bindBoth(local, isForLoopback, ports.reusesPort());
     }
 
     private Bound bindFreePort(InetSocketAddress local, boolean isForLoopback) throws IOException {
@@ -80,7 +83,8 @@ public final class ListenerBinder {
     }
 
     private int freeHostPort() throws IOException {
-        try (NetworkChannel probe = isUdp ? routing.host().openDatagramChannel() : routing.host().openSocketChannel()) {
+        try (NetworkChannel probe =
+                isUdp ? routing.host().openDatagramChannel() : routing.host().openSocketChannel()) {
             return ((InetSocketAddress) Objects.requireNonNull(probe.bind(null).getLocalAddress())).getPort();
         }
     }
@@ -112,11 +116,13 @@ public final class ListenerBinder {
     }
 
     private InetSocketAddress bindHost(InetSocketAddress local, boolean isForLoopback) throws IOException {
-        // A UDP port keeps the wildcard address, because it must also send to other hosts. The firewall filters its input.
+        // A UDP port keeps the wildcard address, because it must also send to other hosts. The firewall filters its
+        // input.
         if (isUdp || !isForLoopback) {
             return ports.bindHost(local);
         }
-        int port = ports.bindHost(new InetSocketAddress(Routing.IPV4_LOOPBACK, local.getPort())).getPort();
+        int port = ports.bindHost(new InetSocketAddress(Routing.IPV4_LOOPBACK, local.getPort()))
+                .getPort();
         return new InetSocketAddress(local.getAddress(), port);
     }
 
@@ -124,7 +130,8 @@ public final class ListenerBinder {
         String advice = routing.listensOnHost()
                 ? "; to listen on the overlay network only, use listen=overlay or bind the overlay address"
                 : "";
-        var explained = new BindException(cause.getMessage() + " (port " + local.getPort() + " on the host" + advice + ")");
+        var explained =
+                new BindException(cause.getMessage() + " (port " + local.getPort() + " on the host" + advice + ")");
         explained.initCause(cause);
         return explained;
     }

@@ -1,12 +1,12 @@
 package io.dunlin.nio.routing;
 
-import java.net.Inet4Address;
-import java.net.SocketException;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -21,8 +21,7 @@ public final class Routing {
         BOTH
     }
 
-    static final InetAddress IPV4_LOOPBACK =
-            IpAddress.parse("127.0.0.1").toInetAddress();
+    static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 
     private final SocketHost sockets;
     private final SelectorProvider host;
@@ -134,7 +133,8 @@ public final class Routing {
         InetSocketAddress destination = address.isAnyLocalAddress()
                 ? new InetSocketAddress(isIpv4 ? IPV4_LOOPBACK : InetAddress.getLoopbackAddress(), remote.getPort())
                 : remote;
-        boolean isBoundOnOverlay = bound != null && bindsClientOnOverlay(bound.requested().getAddress());
+        boolean isBoundOnOverlay =
+                bound != null && bindsClientOnOverlay(bound.requested().getAddress());
         if (!connectsOnOverlay(destination)) {
             firewall.checkDestination(0, destination);
             return new ConnectRoute(false, destination, isBoundOnOverlay ? bound : null);
@@ -142,9 +142,12 @@ public final class Routing {
         if (!isOverlay(destination.getAddress())) {
             // Of 127.0.0.0/8, the overlay's stack has only one address, which no other address reaches.
             boolean isAlias = isIpv4 && !destination.getAddress().equals(IPV4_LOOPBACK);
-            return new ConnectRoute(true, isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
+            return new ConnectRoute(
+                    true, isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
         }
-        if (bound != null && !isBoundOnOverlay && !bound.requested().getAddress().isAnyLocalAddress()) {
+        if (bound != null
+                && !isBoundOnOverlay
+                && !bound.requested().getAddress().isAnyLocalAddress()) {
             throw new BindException("Cannot connect to the overlay address " + destination + " from the host address "
                     + bound.requested().getAddress().getHostAddress()
                     + ": bind to the wildcard address or the overlay address, or not at all");

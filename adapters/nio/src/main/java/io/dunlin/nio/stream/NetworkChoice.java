@@ -2,7 +2,6 @@ package io.dunlin.nio.stream;
 
 import io.dunlin.nio.routing.ConnectRoute;
 import io.dunlin.nio.routing.RecordedOptions;
-import java.util.Objects;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AlreadyConnectedException;
 import java.nio.channels.ConnectionPendingException;
 import java.nio.channels.spi.SelectorProvider;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +93,8 @@ final class NetworkChoice {
         Link binding = isOverlay && link instanceof HostLink ? newOverlayLink() : link;
         binding.bind(address);
         link = binding;
-        bound = new ConnectRoute.Binding(address, Objects.requireNonNull(binding.local()).getPort());
+        bound = new ConnectRoute.Binding(
+                address, Objects.requireNonNull(binding.local()).getPort());
     }
 
     /** Makes the final choice for a destination, and returns the address to which the {@link #link} must connect. */
@@ -109,7 +110,8 @@ final class NetworkChoice {
             if (route.moved() != null || (route.isOverlay() && previous instanceof HostLink)) {
                 link = route.isOverlay() ? newOverlayLink() : onHost;
                 previous.close();
-                route.carryPortOver(port -> link.bind(new InetSocketAddress(Addresses.local(null, family).getAddress(), port)));
+                route.carryPortOver(port -> link.bind(
+                        new InetSocketAddress(Addresses.local(null, family).getAddress(), port)));
             }
             if (route.isOverlay()) {
                 onHost.close();

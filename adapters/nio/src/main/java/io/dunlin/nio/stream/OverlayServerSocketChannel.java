@@ -1,10 +1,10 @@
 package io.dunlin.nio.stream;
 
-import io.dunlin.nio.routing.ListenerBinder;
-import io.dunlin.nio.routing.ListenerPorts;
 import static java.nio.channels.SelectionKey.OP_ACCEPT;
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.nio.routing.ListenerBinder;
+import io.dunlin.nio.routing.ListenerPorts;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.OverlaySelectable;
@@ -150,7 +150,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         public InetSocketAddress bindHost(InetSocketAddress wanted) throws IOException {
             ServerSocketChannel onHost = requireNonNull(host);
             onHost.configureBlocking(false);
-            return (InetSocketAddress) requireNonNull(onHost.bind(wanted, backlog).getLocalAddress());
+            return (InetSocketAddress)
+                    requireNonNull(onHost.bind(wanted, backlog).getLocalAddress());
         }
 
         @Override

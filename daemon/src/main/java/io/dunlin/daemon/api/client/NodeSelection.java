@@ -21,7 +21,8 @@ public final class NodeSelection {
     public static Path socket(Optional<String> node, Optional<Path> control, String advice) throws IOException {
         if (control.isPresent()) {
             if (node.isPresent()) {
-                throw new BadInput("--node " + node.get() + " and --control " + control.get() + " cannot be combined: use only one");
+                throw new BadInput("--node " + node.get() + " and --control " + control.get()
+                        + " cannot be combined: use only one");
             }
             return control.get();
         }
@@ -35,7 +36,8 @@ public final class NodeSelection {
                 : ControlPath.existingSpareDirectories().stream()
                         .map(spare -> spare.resolve(name + ".sock"))
                         .filter(Files::exists)
-                        .findFirst().orElse(usual);
+                        .findFirst()
+                        .orElse(usual);
     }
 
     /** Returns the sockets in the directory or, if this user has none there, those of the user's agents. */

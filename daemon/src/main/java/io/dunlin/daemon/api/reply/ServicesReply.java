@@ -1,10 +1,10 @@
 package io.dunlin.daemon.api.reply;
 
-import io.dunlin.lb.AvoidedPort;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.dunlin.lb.AvoidedPort;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
@@ -128,9 +128,7 @@ public record ServicesReply(List<Service> services) {
                     health == null ? null : Health.of(health),
                     status.maker(),
                     status.nodes(),
-                    status.backends().stream()
-                            .map(describe)
-                            .toList(),
+                    status.backends().stream().map(describe).toList(),
                     PublishedPorts.of(published),
                     swarm == null
                             ? null
@@ -185,7 +183,9 @@ public record ServicesReply(List<Service> services) {
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String readiness,
-@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> avoided) {
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<String> avoided) {
         public Backend {
             addresses = List.copyOf(addresses);
         }
@@ -199,7 +199,9 @@ public record ServicesReply(List<Service> services) {
                     status.state().name().toLowerCase(Locale.ROOT),
                     status.flows(),
                     readiness.equals(Readiness.READY) ? null : readiness.toString(),
-avoided.isEmpty() ? null : avoided.stream().map(AvoidedPort::toString).toList());
+                    avoided.isEmpty()
+                            ? null
+                            : avoided.stream().map(AvoidedPort::toString).toList());
         }
     }
 }

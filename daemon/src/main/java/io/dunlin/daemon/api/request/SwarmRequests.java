@@ -85,7 +85,8 @@ public final class SwarmRequests {
 
     /** Sets the dispatcher heartbeat. A failed node keeps its tasks and its connections for three such periods. */
     @Operation(name = "swarm-heartbeat", kind = COMMAND)
-    public record SetHeartbeat(@JsonProperty(required = true) long periodMillis) implements Request<SwarmReply> {}
+    public record SetHeartbeat(
+            @JsonProperty(required = true) long periodMillis) implements Request<SwarmReply> {}
 
     /** Writes a backup of the swarm to a new file on the node's host. */
     @Operation(name = "swarm-backup", kind = COMMAND)

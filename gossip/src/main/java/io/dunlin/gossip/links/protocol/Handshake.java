@@ -1,7 +1,5 @@
 package io.dunlin.gossip.links.protocol;
 
-import java.security.Provider;
-import java.security.Security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.links.streams.ByteStream;
@@ -15,7 +13,9 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
+import java.security.Provider;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
@@ -205,7 +205,8 @@ public final class Handshake {
         System.arraycopy(peerKey, 0, encoded, X25519_HEADER.length, PUBLIC_KEY_LENGTH);
         var agreement = KeyAgreement.getInstance("X25519", keyProvider());
         agreement.init(own.getPrivate());
-        agreement.doPhase(KeyFactory.getInstance("X25519", keyProvider()).generatePublic(new X509EncodedKeySpec(encoded)), true);
+        agreement.doPhase(
+                KeyFactory.getInstance("X25519", keyProvider()).generatePublic(new X509EncodedKeySpec(encoded)), true);
         return agreement.generateSecret();
     }
 

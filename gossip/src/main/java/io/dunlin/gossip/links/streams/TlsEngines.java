@@ -1,8 +1,5 @@
 package io.dunlin.gossip.links.streams;
 
-import java.security.Provider;
-import java.util.Optional;
-import java.util.function.Supplier;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,10 +8,13 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.Provider;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -38,7 +38,9 @@ public final class TlsEngines {
     private final SSLContext context;
 
     private TlsEngines(KeyManager[] keys, SecureRandom random) throws GeneralSecurityException {
-        context = provider.isPresent() ? SSLContext.getInstance("TLS", provider.get().get()) : SSLContext.getInstance("TLS");
+        context = provider.isPresent()
+                ? SSLContext.getInstance("TLS", provider.get().get())
+                : SSLContext.getInstance("TLS");
         context.init(keys, new TrustManager[] {new AnyServer()}, random);
         context.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS);
         context.getClientSessionContext().setSessionCacheSize(CACHED_SESSIONS);

@@ -1,9 +1,9 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.HostSockets.NamespaceRunner;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.ConnectException;

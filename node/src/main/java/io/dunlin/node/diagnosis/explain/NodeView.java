@@ -1,9 +1,8 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.lb.AvoidedPort;
-import java.util.Map;
-import io.dunlin.lb.Backend;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.AvoidedPort;
+import io.dunlin.lb.Backend;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -20,6 +19,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

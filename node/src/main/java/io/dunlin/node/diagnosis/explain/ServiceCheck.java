@@ -1,6 +1,5 @@
 package io.dunlin.node.diagnosis.explain;
 
-import java.util.stream.Collectors;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Follows traffic from a local endpoint to a service or to other endpoints, from the virtual IP on. */
@@ -86,8 +86,10 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
                     "give the backends an address in each subnet");
         } else {
             boolean hasUnhealthy = service.service().backends().stream().anyMatch(service::isUnhealthy);
-String avoided = describeAvoided(service, port);
-report.add(Stage.BACKENDS, hasUnhealthy || !avoided.isEmpty() ? Status.WARNING : Status.OK,
+            String avoided = describeAvoided(service, port);
+            report.add(
+                    Stage.BACKENDS,
+                    hasUnhealthy || !avoided.isEmpty() ? Status.WARNING : Status.OK,
                     service.countBackends() + avoided + "; checking "
                             + (flows.size() == 1 ? flows.getFirst().backend() : flows.size() + " of them"));
         }
@@ -98,7 +100,8 @@ report.add(Stage.BACKENDS, hasUnhealthy || !avoided.isEmpty() ? Status.WARNING :
         return node.avoided(source.vni(), service.name()).entrySet().stream()
                 .flatMap(backend -> backend.getValue().stream()
                         .filter(avoided -> port.isTcp() && avoided.port() == port.number())
-                        .map(avoided -> "; the virtual IP avoids " + backend.getKey().name() + " on " + avoided))
+                        .map(avoided ->
+                                "; the virtual IP avoids " + backend.getKey().name() + " on " + avoided))
                 .sorted()
                 .limit(MAX_FLOWS)
                 .collect(Collectors.joining());

@@ -1,9 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.tcp.fragments.Reassembly;
-import java.util.function.LongSupplier;
-import io.dunlin.vxlan.wire.Ipv6Extension;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Signal;
@@ -11,14 +8,17 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.InternetChecksum;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Ipv4Header;
+import io.dunlin.vxlan.wire.Ipv6Extension;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,12 @@ final class GatewayDevice implements PacketDevice {
      */
     private @Nullable Flow lastFlow;
 
-    GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, EgressPolicy policy, Reassembly fragments, LongSupplier nanoClock) {
+    GatewayDevice(
+            MemoryDevice tcp,
+            NetworkGateway gateway,
+            EgressPolicy policy,
+            Reassembly fragments,
+            LongSupplier nanoClock) {
         this.tcp = tcp;
         this.gateway = gateway;
         this.policy = policy;
@@ -94,7 +99,8 @@ final class GatewayDevice implements PacketDevice {
         if (protocol == IpProtocol.UDP && batch.isCut(i) && allows(memory, ip, transport)) {
             return sendSegments(batch, i, client, transport);
         }
-        return handleDatagram(client, memory, ip, protocol, transport, batch.length(i) - header, batch.isChecksumPartial(i));
+        return handleDatagram(
+                client, memory, ip, protocol, transport, batch.length(i) - header, batch.isChecksumPartial(i));
     }
 
     /** Collects a fragment. The egress policy judges the whole datagram, so fragments cannot hide a port from it. */
@@ -152,14 +158,25 @@ final class GatewayDevice implements PacketDevice {
      * @param bytes the length of the packet from that offset
      */
     private @Nullable DropReason handleDatagram(
-            GatewayClient client, Memory memory, int ip, int protocol, int offset, int bytes, boolean isChecksumPartial) {
+            GatewayClient client,
+            Memory memory,
+            int ip,
+            int protocol,
+            int offset,
+            int bytes,
+            boolean isChecksumPartial) {
         if (protocol == IpProtocol.UDP && allows(memory, ip, offset)) {
             int length = UdpHeader.datagramLength(memory, offset);
             boolean isValid = length >= UdpHeader.LENGTH
                     && length <= bytes
                     && (isChecksumPartial || hasValidChecksum(memory, ip, offset, length));
             return isValid
-                    ? send(client, flow(memory, ip, offset), memory, offset + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
+                    ? send(
+                            client,
+                            flow(memory, ip, offset),
+                            memory,
+                            offset + UdpHeader.LENGTH,
+                            length - UdpHeader.LENGTH)
                     : DropReason.TRANSPORT_TRUNCATED;
         }
         IpAddress source = IpHeader.source(memory, ip);

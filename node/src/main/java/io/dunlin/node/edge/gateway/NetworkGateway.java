@@ -1,9 +1,9 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;

@@ -1,9 +1,9 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;

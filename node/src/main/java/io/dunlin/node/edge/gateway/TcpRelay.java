@@ -1,6 +1,5 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
@@ -10,6 +9,7 @@ import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.dunlin.node.edge.gateway;
 
-import java.net.SocketAddress;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
@@ -9,6 +8,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.SocketAddress;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;

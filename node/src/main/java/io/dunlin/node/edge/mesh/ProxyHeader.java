@@ -1,6 +1,5 @@
 package io.dunlin.node.edge.mesh;
 
-import java.util.Locale;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.dunlin.gossip.wire.PrintableText;
@@ -10,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +106,11 @@ final class ProxyHeader {
     private void checkSignature(byte[] signature) throws ProtocolException {
         int last = received.position() - 1;
         if (last < signature.length && received.get(last) != signature[last]) {
-            throw invalid(
-                    String.format(Locale.ROOT, "byte %d is 0x%02x: expected the signature of version 1 or 2", last, received.get(last)));
+            throw invalid(String.format(
+                    Locale.ROOT,
+                    "byte %d is 0x%02x: expected the signature of version 1 or 2",
+                    last,
+                    received.get(last)));
         }
     }
 

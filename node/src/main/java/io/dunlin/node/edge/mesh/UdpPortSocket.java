@@ -1,8 +1,8 @@
 package io.dunlin.node.edge.mesh;
 
-import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet4Address;

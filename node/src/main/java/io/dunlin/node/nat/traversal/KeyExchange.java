@@ -1,7 +1,7 @@
 package io.dunlin.node.nat.traversal;
 
-import io.dunlin.ipsec.secret.KeyProviders;
 import io.dunlin.ipsec.secret.Hkdf;
+import io.dunlin.ipsec.secret.KeyProviders;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

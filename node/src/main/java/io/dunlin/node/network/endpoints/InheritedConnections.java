@@ -1,12 +1,12 @@
 package io.dunlin.node.network.endpoints;
 
+import io.dunlin.node.state.services.KernelSocket;
 import io.dunlin.vxlan.wire.InternetChecksum;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.node.state.services.KernelSocket;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -87,7 +87,8 @@ public final class InheritedConnections {
     /** Builds an ACK from the peer. Its numbers are zero, and so almost certainly outside the windows. */
     private static byte[] probeOf(KernelSocket socket) {
         Memory packet = Memory.of(new byte[IpHeader.length(socket.peer()) + TcpHeader.LENGTH]);
-        int tcp = IpHeader.write(packet, 0, TcpHeader.LENGTH, HOP_LIMIT, IpProtocol.TCP, socket.peer(), socket.address());
+        int tcp =
+                IpHeader.write(packet, 0, TcpHeader.LENGTH, HOP_LIMIT, IpProtocol.TCP, socket.peer(), socket.address());
         TcpHeader.write(packet, tcp, socket.peerPort(), socket.port(), 0, 0, TcpHeader.FLAG_ACK);
         long sum = InternetChecksum.pseudoHeader(packet, 0, IpProtocol.TCP, TcpHeader.LENGTH)
                 + InternetChecksum.sum(packet, tcp, TcpHeader.LENGTH);

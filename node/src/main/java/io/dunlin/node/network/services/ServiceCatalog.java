@@ -1,9 +1,8 @@
 package io.dunlin.node.network.services;
 
-import io.dunlin.lb.AvoidedPort;
-import java.util.function.LongSupplier;
-import io.dunlin.lb.Backend;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.lb.AvoidedPort;
+import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServiceTable;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** All known services of one network, wherever they were created. Thread-safe. */
 public record ServiceCatalog(
@@ -30,7 +30,8 @@ public record ServiceCatalog(
         @GuardedBy("lock") KnownServices services,
         @GuardedBy("lock") Identities identities,
         AtomicReference<ServiceTable> table,
-        AtomicReference<ServiceDirectory> directory, LongSupplier nanoClock) {
+        AtomicReference<ServiceDirectory> directory,
+        LongSupplier nanoClock) {
     public List<ServiceStatus> all() {
         synchronized (lock) {
             return services.all(network.vni());

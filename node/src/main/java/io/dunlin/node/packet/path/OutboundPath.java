@@ -1,7 +1,7 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.lb.Redispatcher;
 import io.dunlin.lb.FlowSweep;
+import io.dunlin.lb.Redispatcher;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.packet.capture.Tap;
 import io.dunlin.node.packet.flows.FlowRecorder;
@@ -398,7 +398,14 @@ public final class OutboundPath {
         }
     }
 
-    private void route(int i, Route.Local own, boolean isExternalSource, ForwardingTable.Network network, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+    private void route(
+            int i,
+            Route.Local own,
+            boolean isExternalSource,
+            ForwardingTable.Network network,
+            ForwardingTable table,
+            @Nullable PacketTrace trace,
+            long nowNanos) {
         int vni = network.vni().value();
         Route route = PacketRoute.ofDestination(batch, i, vni, table);
         if (route == null && hasServices) {

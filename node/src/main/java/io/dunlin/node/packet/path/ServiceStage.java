@@ -1,17 +1,17 @@
 package io.dunlin.node.packet.path;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.lb.Redispatcher;
-import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.Balancer;
 import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.lb.Redispatcher;
+import io.dunlin.lb.ServiceTable;
 import io.dunlin.node.packet.flows.FlowRecorder;
 import io.dunlin.node.packet.policy.PolicyStage;
 import io.dunlin.node.state.services.Isolation;
 import io.dunlin.node.state.services.ServedNetworks;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpHeader;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The load-balancing stage of the inbound and outbound paths. It redirects packets for a virtual IP to a backend, and

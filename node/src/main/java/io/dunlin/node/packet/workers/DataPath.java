@@ -1,8 +1,5 @@
 package io.dunlin.node.packet.workers;
 
-import io.dunlin.vxlan.IpCheck;
-import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
@@ -29,6 +26,7 @@ import io.dunlin.node.packet.transit.LinkInbox;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
@@ -38,6 +36,8 @@ import io.dunlin.vxlan.io.linux.UnusedPages;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

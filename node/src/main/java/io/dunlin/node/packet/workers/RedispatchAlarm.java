@@ -1,9 +1,9 @@
 package io.dunlin.node.packet.workers;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.node.packet.path.OutboundPath;
 import io.dunlin.lb.Redispatcher;
+import io.dunlin.node.packet.path.OutboundPath;
+import io.dunlin.vxlan.ForwardingTable;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs a worker's {@link Redispatcher} when it is due. */
 record RedispatchAlarm(Redispatcher redispatcher, OutboundPath outbound, AtomicReference<ForwardingTable> routes)

@@ -456,7 +456,8 @@ public final class ClusterMember implements AutoCloseable {
                 .filter(member -> member.state() == Member.State.ALIVE
                         && !member.name().equals(gossip.config().name()))
                 .map(Member::address)
-                .filter(address -> !StandInAddress.is(IpAddress.of(address.getAddress()).high()))
+                .filter(address ->
+                        !StandInAddress.is(IpAddress.of(address.getAddress()).high()))
                 .toList();
     }
 

@@ -1,9 +1,5 @@
 package io.dunlin.node.state.services;
 
-import java.util.function.Function;
-import java.time.Duration;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
@@ -30,6 +26,7 @@ import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,7 +38,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

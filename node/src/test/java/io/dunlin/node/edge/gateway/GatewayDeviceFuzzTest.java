@@ -1,11 +1,5 @@
 package io.dunlin.node.edge.gateway;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.dunlin.vxlan.wire.Fragmenter;
-import io.dunlin.vxlan.wire.IpPacket;
-import io.dunlin.vxlan.packet.DropReason;
-import io.dunlin.tcp.fragments.Reassembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
@@ -13,12 +7,16 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.IpCheck;
+import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
@@ -31,6 +29,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Sends arbitrary egress packets from a workload. Nothing may fail, and each packet gets at most one reply, addressed
@@ -73,11 +73,20 @@ class GatewayDeviceFuzzTest {
         var policy = new EgressPolicy(GatewayRules.DEFAULT.closePort(4789), () -> 0);
         var sockets = new HostSockets(() -> 0, new ErrorLog("fragments"));
         var gateway = new NetworkGateway(
-                "backend", MTU, policy, sockets, BufferBudget.ofHeap(), NO_PINGS, new Reassembly(), () -> 0, new Random(1));
+                "backend",
+                MTU,
+                policy,
+                sockets,
+                BufferBudget.ofHeap(),
+                NO_PINGS,
+                new Reassembly(),
+                () -> 0,
+                new Random(1));
         gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
         try (var batch = new PacketBatch(1, 65_535)) {
             for (int port : List.of(4789, 7)) {
-                IpPacket datagram = IpPacket.udp(IpAddress.parse(from), 5000, IpAddress.parse(to), port, new byte[4000]);
+                IpPacket datagram =
+                        IpPacket.udp(IpAddress.parse(from), 5000, IpAddress.parse(to), port, new byte[4000]);
                 new Fragmenter(MTU, port).cut(datagram, fragment -> {
                     var bytes = new byte[fragment.remaining()];
                     fragment.get(bytes);
@@ -98,7 +107,8 @@ class GatewayDeviceFuzzTest {
         var budget = BufferBudget.ofHeap();
         var sockets = new HostSockets(() -> 0, errors);
         try (var batch = new PacketBatch(1, 65_535)) {
-            var gateway = new NetworkGateway("backend", MTU, reach, sockets, budget, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
+            var gateway = new NetworkGateway(
+                    "backend", MTU, reach, sockets, budget, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
             gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {

@@ -35,13 +35,17 @@ class InheritedConnectionsTest {
                             return seconds < detachedAt;
                         },
                         OUTSIDE::equals,
-                        packet -> probes.add(seconds + " s: " + IpPacket.read(ByteBuffer.wrap(packet)).payload().getShort(2)));
+                        packet -> probes.add(seconds + " s: "
+                                + IpPacket.read(ByteBuffer.wrap(packet))
+                                        .payload()
+                                        .getShort(2)));
         return probes;
     }
 
     @Test
     void connectionsThatMayHaveSurvivedAreProbedLast() {
-        assertThat(probesUntil(1000)).containsExactly("2 s: 1001", "15 s: 1001", "90 s: 80", "90 s: 1001", "90 s: 1002");
+        assertThat(probesUntil(1000))
+                .containsExactly("2 s: 1001", "15 s: 1001", "90 s: 80", "90 s: 1001", "90 s: 1002");
     }
 
     @Test

@@ -210,7 +210,8 @@ class DroppedPacketsTest {
                 DropReason.SERVICE_UNAVAILABLE,
                 DropReason.SERVICE_NO_FLOW,
                 DropReason.SERVICE_FRAGMENT,
-                DropReason.SERVICE_REDISPATCHED, DropReason.SERVICE_ICMP));
+                DropReason.SERVICE_REDISPATCHED,
+                DropReason.SERVICE_ICMP));
         assertThat(tested).containsExactlyInAnyOrder(DropReason.values());
     }
 

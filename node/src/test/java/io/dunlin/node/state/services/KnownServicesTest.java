@@ -168,7 +168,8 @@ class KnownServicesTest {
 
     @Test
     void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
-        var claims = new EndpointClaims(new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)), new GracePeriods());
+        var claims = new EndpointClaims(
+                new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)), new GracePeriods());
         var agent = NameInNetwork.of(VNI, "agent");
         claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
         claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
@@ -305,7 +306,9 @@ class KnownServicesTest {
     @Test
     void aFailureDoesNotProlongADrain() {
         announces("a", record("web", "10.0.0.5", "a", 1));
-        services.entered(claim("a", "web.1", "10.0.0.11", ServiceRole.of("web", 1).draining(SECOND)).retained());
+        services.entered(
+                claim("a", "web.1", "10.0.0.11", ServiceRole.of("web", 1).draining(SECOND))
+                        .retained());
         assertThat(backendOf("web", "web.1").drainUntilNanos()).isEqualTo(SECOND.toNanos());
     }
 

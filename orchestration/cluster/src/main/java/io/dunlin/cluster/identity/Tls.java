@@ -1,17 +1,17 @@
 package io.dunlin.cluster.identity;
 
-import java.security.Provider;
-import java.util.function.Supplier;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.Provider;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -84,7 +84,9 @@ public final class Tls {
     }
 
     private static SSLContext context(KeyManager[] keys, TrustManager trust) throws GeneralSecurityException {
-        var context = provider.isPresent() ? SSLContext.getInstance("TLSv1.3", provider.get().get()) : SSLContext.getInstance("TLSv1.3");
+        var context = provider.isPresent()
+                ? SSLContext.getInstance("TLSv1.3", provider.get().get())
+                : SSLContext.getInstance("TLSv1.3");
         context.init(keys, new TrustManager[] {trust}, null);
         return context;
     }

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import java.util.function.Supplier;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */

@@ -1,9 +1,8 @@
 package io.dunlin.cluster.manager;
 
-import java.util.Map;
-import java.io.IOException;
-import io.dunlin.ipam.Subnet;
 import io.dunlin.cluster.rpc.Tunnels;
+import io.dunlin.ipam.Subnet;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

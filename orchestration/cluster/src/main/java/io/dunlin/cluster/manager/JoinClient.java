@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
@@ -11,6 +10,7 @@ import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.cluster.state.ClusterState;

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import java.util.function.Supplier;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.rpc.ClusterThreads;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

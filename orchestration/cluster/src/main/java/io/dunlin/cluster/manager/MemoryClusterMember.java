@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -152,7 +152,8 @@ public final class MemoryClusterMember implements ClusterMember {
     public NetworkEntry network(String name) throws IOException {
         requireConnected();
         return managers.read(state -> state.network(name))
-                .orElseThrow(() -> new RejectedException(RejectionCode.UNKNOWN_NETWORK, "network " + name + " not found in the swarm"));
+                .orElseThrow(() -> new RejectedException(
+                        RejectionCode.UNKNOWN_NETWORK, "network " + name + " not found in the swarm"));
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;

@@ -1,9 +1,9 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.NodeView;
 import java.io.IOException;
 import java.security.KeyPair;
@@ -70,7 +70,8 @@ final class Readmission {
     }
 
     private static Optional<String> finalCause(RejectedException rejection) {
-        if (rejection.code() == RejectionCode.OUTAGE || rejection.code() == RejectionCode.UNKNOWN_NODE) { // The latter comes from a replica that lags.
+        if (rejection.code() == RejectionCode.OUTAGE
+                || rejection.code() == RejectionCode.UNKNOWN_NODE) { // The latter comes from a replica that lags.
             return Optional.empty();
         }
         return Optional.of(

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.JoinToken;
@@ -10,6 +9,7 @@ import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.RaftIdentity;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;

@@ -1,12 +1,12 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
@@ -216,8 +216,10 @@ final class RpcHandler implements RpcServer.Handler {
         }
         if (components.store.read(
                 state -> components.clones.isClone(state, node, poll.incarnation(), poll.uptimeNanos()))) {
-            throw new RejectedException(RejectionCode.CLONE, "node " + node + " is running twice, and this process is the clone: it started later"
-                    + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
+            throw new RejectedException(
+                    RejectionCode.CLONE,
+                    "node " + node + " is running twice, and this process is the clone: it started later"
+                            + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
@@ -300,7 +302,8 @@ final class RpcHandler implements RpcServer.Handler {
         }
         if (found.isEmpty()) {
             throw new RejectedException(
-                    RejectionCode.UNKNOWN_NETWORK, "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
+                    RejectionCode.UNKNOWN_NETWORK,
+                    "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
         }
         return found.get().toBytes();
     }

@@ -1,7 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import java.util.function.Supplier;
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
@@ -13,6 +11,7 @@ import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
@@ -29,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -291,7 +291,8 @@ public final class Worker implements Closeable {
      */
     public Outcome change(Command command) throws IOException {
         if (contact.isClone()) {
-            throw new RejectedException(RejectionCode.CLONE, contact.problem()); // The managers would apply it to the original.
+            throw new RejectedException(
+                    RejectionCode.CLONE, contact.problem()); // The managers would apply it to the original.
         }
         boolean isExtended = view().filter(NodeView::isExtended).isPresent();
         return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.rpc;
 
-import java.net.Proxy;
 import java.io.IOException;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ExecutorService;

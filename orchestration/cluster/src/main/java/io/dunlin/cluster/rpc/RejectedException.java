@@ -41,6 +41,7 @@ public final class RejectedException extends IOException {
 
     static RejectedException read(ByteReader in) {
         String message = in.string();
-        return new RejectedException(in.isAtEnd() ? RejectionCode.ofReleasedMessage(message) : RejectionCode.ofNumber(in.int32()), message);
+        return new RejectedException(
+                in.isAtEnd() ? RejectionCode.ofReleasedMessage(message) : RejectionCode.ofNumber(in.int32()), message);
     }
 }

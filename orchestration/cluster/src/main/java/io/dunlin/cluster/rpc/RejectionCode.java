@@ -46,7 +46,8 @@ public enum RejectionCode {
         } else if (message.startsWith("network ") && message.contains(" not found")) {
             return UNKNOWN_NETWORK;
         }
-        // Managers up to version 0.3.0 may blame the original. Their message ends differently, so a node keeps its tasks.
+        // Managers up to version 0.3.0 may blame the original. Their message ends differently, so a node keeps its
+        // tasks.
         return message.contains(" is running twice, and this process is the clone: it started later") ? CLONE : OTHER;
     }
 }

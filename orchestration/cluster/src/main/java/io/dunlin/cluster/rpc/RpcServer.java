@@ -271,7 +271,9 @@ public final class RpcServer implements Closeable {
         } catch (RejectedException e) {
             return Link.encodeRejection(e);
         } catch (MalformedBytesException e) {
-            return Link.encodeRejection(new RejectedException(RejectionCode.UNKNOWN_REQUEST, "this manager cannot parse the request, so upgrade it: " + e.getMessage()));
+            return Link.encodeRejection(new RejectedException(
+                    RejectionCode.UNKNOWN_REQUEST,
+                    "this manager cannot parse the request, so upgrade it: " + e.getMessage()));
         }
     }
 

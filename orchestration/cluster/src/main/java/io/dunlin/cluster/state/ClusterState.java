@@ -1,18 +1,17 @@
 package io.dunlin.cluster.state;
 
-import java.util.stream.Stream;
-import io.dunlin.ipam.Subnet;
-import io.dunlin.ipam.Family;
-import io.dunlin.ipam.MalformedStateException;
-import io.dunlin.ipam.Command.RequestSubnet;
-import io.dunlin.ipam.Requester;
-import io.dunlin.ipam.Result;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.ipam.Address;
+import io.dunlin.ipam.Command.RequestSubnet;
+import io.dunlin.ipam.Family;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;
+import io.dunlin.ipam.MalformedStateException;
+import io.dunlin.ipam.Requester;
+import io.dunlin.ipam.Result;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The replicated state machine of a swarm. {@link #apply} is deterministic, so all managers reach the same state from

@@ -1,8 +1,8 @@
 package io.dunlin.cluster.state;
 
-import java.time.Duration;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package io.dunlin.cluster.state;
 
-import java.time.Duration;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.ipam.Address;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 

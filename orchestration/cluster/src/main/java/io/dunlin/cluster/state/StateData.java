@@ -1,6 +1,5 @@
 package io.dunlin.cluster.state;
 
-import java.time.Duration;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -8,6 +7,7 @@ import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.MalformedStateException;
 import io.dunlin.ipam.UsageListener;
+import java.time.Duration;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.state;
 
-import io.dunlin.cluster.state.Command.SetHeartbeat;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.AddScopedNode;
@@ -35,6 +34,7 @@ import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateValidity;
+import io.dunlin.cluster.state.Command.SetHeartbeat;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;

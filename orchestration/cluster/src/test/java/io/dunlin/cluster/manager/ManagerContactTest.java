@@ -1,9 +1,9 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;

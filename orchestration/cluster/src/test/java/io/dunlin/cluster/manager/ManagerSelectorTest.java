@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +33,8 @@ class ManagerSelectorTest {
             () -> new ManagerSelector.Addresses(
                     List.of(at("m1"), at("m2"), at("m3")), List.of(at("entry")), List.of(at("former"))),
             this::respond,
-            detour, time);
+            detour,
+            time);
 
     private static InetSocketAddress at(String host) {
         return InetSocketAddress.createUnresolved(host, 1);
@@ -101,7 +102,8 @@ class ManagerSelectorTest {
                     "node" + node,
                     () -> new ManagerSelector.Addresses(managers, List.of(), List.of()),
                     this::respond,
-                    detour, time);
+                    detour,
+                    time);
             managers.forEach(own::onResponse);
             String first = own.call(this::respond);
             for (int i = 0; i < 5; i++) {

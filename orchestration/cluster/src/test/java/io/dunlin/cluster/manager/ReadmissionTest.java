@@ -156,7 +156,8 @@ class ReadmissionTest {
             String id = node.node();
             JoinToken next = JoinToken.scoped(manager.read(ClusterState::roots).getFirst(), host.random());
             long now = host.clock().millis();
-            commit(new Command.CreateToken(new TokenEntry("next", "next", next.hash(), SCOPE, now, now + LIFETIME.toMillis())));
+            commit(new Command.CreateToken(
+                    new TokenEntry("next", "next", next.hash(), SCOPE, now, now + LIFETIME.toMillis())));
             token.set(next);
             commit(new Command.RevokeToken("ci"));
             assertThat(awaitReturn(node, id).name()).isEqualTo("app");

@@ -1,10 +1,11 @@
 package io.dunlin.cluster.rpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RejectionCodeTest {
     private static RejectionCode read(ByteWriter reply) {
@@ -28,7 +29,11 @@ class RejectionCodeTest {
             """)
     void theSentenceCountsOnlyIfAReplyHasNoCode(int number, RejectionCode code, String sentence) {
         assertThat(Link.encodeRejection(new RejectedException(code, sentence)))
-                .isEqualTo(new ByteWriter().bool(false).string(sentence).int32(number).toBytes());
+                .isEqualTo(new ByteWriter()
+                        .bool(false)
+                        .string(sentence)
+                        .int32(number)
+                        .toBytes());
         assertThat(read(new ByteWriter().string("reworded").int32(number))).isEqualTo(code);
         assertThat(read(new ByteWriter().string(sentence))).isEqualTo(code);
         assertThat(read(new ByteWriter().string(sentence).int32(1000))).isEqualTo(RejectionCode.OTHER);

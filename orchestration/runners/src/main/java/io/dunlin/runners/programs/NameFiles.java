@@ -1,6 +1,5 @@
 package io.dunlin.runners.programs;
 
-import java.util.stream.Stream;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.runners.programs.ProgramSandbox.Mount;
 import io.dunlin.swarm.TaskOption;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A program's own hosts(5) and resolv.conf(5). A task has them only if one of its options needs them. Otherwise it sees

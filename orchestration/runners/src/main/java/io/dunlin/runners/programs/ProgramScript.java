@@ -1,11 +1,11 @@
 package io.dunlin.runners.programs;
 
-import java.util.regex.Matcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**

@@ -1,10 +1,5 @@
 package io.dunlin.runners.programs;
 
-import org.junit.jupiter.api.Timeout;
-import java.io.File;
-import java.nio.file.StandardCopyOption;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -14,9 +9,11 @@ import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.testkit.Await;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no setting controlled by a task's user takes effect while the helper programs still run as root. */
 class ProgramLauncherNamespaceTest {
@@ -208,7 +208,8 @@ class ProgramLauncherNamespaceTest {
     @ValueSource(booleans = {false, true})
     @Timeout(25) // The periodic check must not be what restores the mount.
     void aMountReturnsWheneverTheHostReplacesTheFile(boolean isLink) throws Exception {
-        Path hostFile = Files.writeString(Files.createDirectory(directory.resolve("run")).resolve("stub"), "host");
+        Path hostFile = Files.writeString(
+                Files.createDirectory(directory.resolve("run")).resolve("stub"), "host");
         Path target = isLink ? Files.createSymbolicLink(directory.resolve("link"), hostFile) : hostFile;
         var mounts = List.of(new ProgramSandbox.Mount(Files.writeString(files.resolver(), "own"), target.toString()));
         var sandbox = new ProgramSandbox(mounts, Optional.empty(), List.of());

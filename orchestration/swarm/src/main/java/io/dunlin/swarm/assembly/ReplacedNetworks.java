@@ -1,8 +1,8 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;

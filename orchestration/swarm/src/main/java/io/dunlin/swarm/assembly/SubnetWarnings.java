@@ -1,15 +1,15 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Assignments;
-import io.dunlin.gossip.log.PrintableLog;
-import java.util.LinkedHashMap;
-import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.state.addresses.IpamAddresses;
+import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 

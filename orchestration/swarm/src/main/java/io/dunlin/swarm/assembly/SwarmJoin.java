@@ -1,11 +1,11 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinAbortedException;
 import io.dunlin.cluster.manager.Memberships;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.swarm.SwarmConfig;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package io.dunlin.swarm.assembly;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.io.IOException;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.state.addresses.IpamAddresses;
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.swarm.tasks.GrantedHostnames;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Provides the system clock and the secure random source. All other classes receive them as arguments. */

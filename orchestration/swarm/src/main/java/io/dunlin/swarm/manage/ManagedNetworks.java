@@ -1,11 +1,11 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;

@@ -35,11 +35,13 @@ final class SubnetChoice {
         }
     }
 
-    private static boolean isTaken(ClusterStore manager, NetworkEntry chosen, NetworkEntry requested) throws IOException {
+    private static boolean isTaken(ClusterStore manager, NetworkEntry chosen, NetworkEntry requested)
+            throws IOException {
         manager.catchUp();
         return manager.read(state -> state.networks().stream()
                 .flatMap(other -> other.subnets().stream())
-                .anyMatch(plan -> chosen.subnets().contains(plan) && !requested.subnets().contains(plan)));
+                .anyMatch(plan ->
+                        chosen.subnets().contains(plan) && !requested.subnets().contains(plan)));
     }
 
     /** Returns the request unchanged if nothing has to be skipped, or if skipping leaves no subnet. */

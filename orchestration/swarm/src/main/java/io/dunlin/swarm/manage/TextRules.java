@@ -38,7 +38,8 @@ final class TextRules {
                 String kind = isUnpaired
                         ? "an unpaired surrogate"
                         : c == '\n' || c == '\r' ? "a line break" : "a control character";
-                return Optional.of(String.format(Locale.ROOT, "%s contains %s (U+%04X) at position %d: remove it", what, kind, c, i + 1));
+                return Optional.of(String.format(
+                        Locale.ROOT, "%s contains %s (U+%04X) at position %d: remove it", what, kind, c, i + 1));
             }
         }
         return Optional.empty();

@@ -19,7 +19,12 @@ import java.util.Set;
  *     tasks, and their share of the other tasks is held back for them
  * @param tasks the observations of each task, keyed by task ID
  */
-public record Observed(Set<String> lost, Set<String> suspected, Set<String> unresponsive, Set<String> awaited, Map<String, Task> tasks) {
+public record Observed(
+        Set<String> lost,
+        Set<String> suspected,
+        Set<String> unresponsive,
+        Set<String> awaited,
+        Map<String, Task> tasks) {
     /**
      * What the leader has seen of one task.
      *

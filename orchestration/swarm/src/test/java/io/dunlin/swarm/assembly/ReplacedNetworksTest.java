@@ -1,11 +1,11 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.cluster.rpc.RejectionCode;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.WorkloadEndpoints;
@@ -101,7 +101,8 @@ class ReplacedNetworksTest {
 
     @Test
     void onlyAnAnswerThatANetworkIsUnknownMeansThatItDoesNotExist() {
-        assertThat(mayExist(new RejectedException(RejectionCode.UNKNOWN_NETWORK, "network shop not found: create it on a manager")))
+        assertThat(mayExist(new RejectedException(
+                        RejectionCode.UNKNOWN_NETWORK, "network shop not found: create it on a manager")))
                 .isFalse();
         assertThat(mayExist(new RejectedException("the certificate has expired")))
                 .isTrue();

@@ -1,10 +1,10 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.manager.MemoryManagers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.AddressPlan;
@@ -34,7 +34,8 @@ class SubnetChoiceTest {
     }
 
     private List<String> create(NetworkEntry network, String... routes) throws IOException {
-        SubnetChoice.create(manager, network, Stream.of(routes).map(Subnet::parse).toList());
+        SubnetChoice.create(
+                manager, network, Stream.of(routes).map(Subnet::parse).toList());
         return manager.read(state -> state.network(network.id()).orElseThrow().subnets().stream()
                 .map(plan -> plan.subnet().toString())
                 .toList());

@@ -1,23 +1,23 @@
 package io.dunlin.compatibility.fleet;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.testkit.VirtualTime;
+import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Cidr;
-import java.time.Duration;
-import java.util.EnumSet;
-import java.security.GeneralSecurityException;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import io.dunlin.vxlan.wire.IpAddress;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.Set;
 import java.util.SplittableRandom;
-import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.testkit.VirtualTime;
+import java.util.function.BooleanSupplier;
 
 /**
  * One network outage of one node among 3 to 7, on virtual time:
@@ -104,7 +104,8 @@ final class OutageSimulation {
             connections.values().forEach(SimulatedConnections::sweep);
             for (SimulatedJvm client : jvms) {
                 for (SimulatedJvm server : jvms) {
-                    IpAddress address = Objects.requireNonNull(server.endpoint).addresses().getFirst();
+                    IpAddress address =
+                            Objects.requireNonNull(server.endpoint).addresses().getFirst();
                     if (!involvesVictim(client, server) && !client.peers.isLive(SimulatedJvm.VNI, address)) {
                         harm.add(Harm.OTHER_DECLARED_DEAD);
                     }

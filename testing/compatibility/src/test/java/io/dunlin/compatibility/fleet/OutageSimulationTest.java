@@ -1,22 +1,22 @@
 package io.dunlin.compatibility.fleet;
 
-import java.util.function.IntUnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import java.time.Duration;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.compatibility.fleet.OutageSimulation.Harm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link OutageSimulation}. A failure lists the seeds of each kind of harm. */
 class OutageSimulationTest {
@@ -63,7 +63,8 @@ class OutageSimulationTest {
             throws Exception {
         var seeds = new EnumMap<Harm, List<Integer>>(Harm.class);
         for (int seed = 0; seed < count; seed++) {
-            for (Harm harm : new OutageSimulation(seed).run(Duration.ofSeconds(seconds.applyAsInt(seed)), isWorstCase)) {
+            for (Harm harm :
+                    new OutageSimulation(seed).run(Duration.ofSeconds(seconds.applyAsInt(seed)), isWorstCase)) {
                 seeds.computeIfAbsent(harm, _ -> new ArrayList<>()).add(seed);
             }
         }

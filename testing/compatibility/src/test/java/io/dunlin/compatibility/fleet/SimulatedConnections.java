@@ -1,14 +1,14 @@
 package io.dunlin.compatibility.fleet;
 
 import io.dunlin.lb.Balancer;
-import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.FlowTable;
-import io.dunlin.vxlan.IpCheck;
 import io.dunlin.testkit.Ipv4Packet;
+import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.IpCheck;
+import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.random.RandomGenerator;
-import io.dunlin.testkit.Transport;
 
 /** One JVM's TCP connections through virtual IPs, in the real load balancer and its flow table. */
 final class SimulatedConnections {
@@ -47,7 +47,8 @@ final class SimulatedConnections {
             boolean isOne = offset == 7 && (flags & Transport.SYN) == 0 || offset == 11 && (flags & Transport.ACK) != 0;
             segment = segment.with(offset, isOne ? 1 : 0);
         }
-        byte[] packet = Ipv4Packet.of(addressOf(from), addressOf(to)).carrying(segment).bytes();
+        byte[] packet =
+                Ipv4Packet.of(addressOf(from), addressOf(to)).carrying(segment).bytes();
         batch.clear();
         batch.memory().put(batch.nextStart(), packet);
         IpCheck.check(batch, batch.append(packet.length));

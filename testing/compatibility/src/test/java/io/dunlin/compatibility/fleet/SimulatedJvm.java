@@ -1,7 +1,5 @@
 package io.dunlin.compatibility.fleet;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.SimulatedGossip;
 import io.dunlin.gossip.Table;
@@ -42,8 +40,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,8 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
 
     private final Queue<Runnable> updates = new ArrayDeque<>();
 
-    record Settings(String name, String service, Cidr subnet, SimulatedHost host, RandomGenerator random, boolean isInSwarm) {}
+    record Settings(
+            String name, String service, Cidr subnet, SimulatedHost host, RandomGenerator random, boolean isInSwarm) {}
 
     SimulatedJvm(Settings settings) {
         this.name = settings.name();

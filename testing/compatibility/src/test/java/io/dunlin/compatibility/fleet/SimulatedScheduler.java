@@ -1,41 +1,41 @@
 package io.dunlin.compatibility.fleet;
 
-import io.dunlin.cluster.state.ClusterState;
-import java.security.GeneralSecurityException;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Instant;
-import java.time.InstantSource;
-import io.dunlin.ipam.IpamConfig;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeCapacity;
-import java.util.Objects;
-import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
-import io.dunlin.swarm.Replicas;
-import io.dunlin.swarm.service.stored.Rollouts;
-import java.security.SecureRandom;
-import io.dunlin.swarm.service.stored.ServiceCodec;
-import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.tasks.orchestrator.SteppedOrchestrator;
-import io.dunlin.swarm.service.stored.TaskCodec;
-import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.cluster.state.TaskReport;
-import io.dunlin.swarm.TaskSpec;
-import java.io.UncheckedIOException;
-import java.time.ZoneOffset;
-import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.service.stored.Rollouts;
+import io.dunlin.swarm.service.stored.ServiceCodec;
+import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
+import io.dunlin.swarm.tasks.orchestrator.SteppedOrchestrator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** The real cluster state and orchestrator, with one task for each JVM. The first JVM is the only manager. */
 final class SimulatedScheduler {
@@ -94,7 +94,11 @@ final class SimulatedScheduler {
     /** Returns the tasks of a JVM. A task that has been moved is missing, or no longer wanted. */
     List<TaskEntry> tasksOn(SimulatedJvm jvm) {
         try {
-            return member(leader).requireManager().read(state -> state.tasks().stream().filter(task -> task.node().equals(member(jvm).node())).toList());
+            return member(leader)
+                    .requireManager()
+                    .read(state -> state.tasks().stream()
+                            .filter(task -> task.node().equals(member(jvm).node()))
+                            .toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

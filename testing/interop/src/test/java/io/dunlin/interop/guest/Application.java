@@ -67,7 +67,8 @@ public final class Application {
         context.init(null, new TrustManager[0], null);
         SSLEngine engine = context.createSSLEngine("www.example.com", 443);
         engine.setUseClientMode(true);
-        int helloBytes = engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(1 << 16)).bytesProduced();
+        int helloBytes = engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(1 << 16))
+                .bytesProduced();
         return List.of(
                 TimeZone.getDefault().getID(),
                 Runtime.version().feature() == 17 ? "fixed" : ForkJoinPool.getCommonPoolParallelism(),
@@ -78,7 +79,11 @@ public final class Application {
 
     /** Installs Conscrypt, a locale with other digits and case rules, and a proxy that refuses every connection. */
     static String customize() throws ReflectiveOperationException {
-        Security.insertProviderAt((Provider) Class.forName("org.conscrypt.OpenSSLProvider").getConstructor().newInstance(), 1);
+        Security.insertProviderAt(
+                (Provider) Class.forName("org.conscrypt.OpenSSLProvider")
+                        .getConstructor()
+                        .newInstance(),
+                1);
         Locale.setDefault(Locale.forLanguageTag("tr-TR-u-nu-arab-ca-buddhist"));
         System.setProperty("socksProxyHost", "127.0.0.1");
         System.setProperty("socksProxyPort", "1");

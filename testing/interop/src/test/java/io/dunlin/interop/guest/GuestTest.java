@@ -1,5 +1,7 @@
 package io.dunlin.interop.guest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jdk;
@@ -14,7 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("slow")
 class GuestTest {
@@ -22,7 +23,9 @@ class GuestTest {
     final Lab lab = new Lab();
 
     private static Jvm application(Host host, String... commands) {
-        return host.java(Application.class, commands).libraries(MavenProject.classPath("programs/providers")).options("-Xss256k");
+        return host.java(Application.class, commands)
+                .libraries(MavenProject.classPath("programs/providers"))
+                .options("-Xss256k");
     }
 
     private void assertPropertiesTakeEffect(Child withAgent) {
@@ -34,8 +37,11 @@ class GuestTest {
     @Test
     void aClusterWithAKeyToleratesTheApplicationsSettingsAndStackOverflows() {
         Host host = lab.loopbackHost();
-        String network = "network=backend,encrypted,key-file=" + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
-        Child server = application(host, "properties", "customize", "listen").agent("name=server," + network).start();
+        String network = "network=backend,encrypted,key-file="
+                + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+        Child server = application(host, "properties", "customize", "listen")
+                .agent("name=server," + network)
+                .start();
         assertPropertiesTakeEffect(server);
         assertThat(server.awaitValue("customize -> ")).isEqualTo("Conscrypt");
         server.awaitLine("listen -> ");
@@ -54,9 +60,14 @@ class GuestTest {
     @Test
     void aSwarmsTlsAndTheApplicationsSettingsAreIndependent() {
         Host manager = lab.loopbackHost();
-        manager.overlayNode("run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
-        String init = manager.overlayNode("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address()).run();
-        manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend").run();
+        manager.overlayNode("run", "--name", "manager", "--state", "state")
+                .start()
+                .awaitLine("no node runs here yet");
+        String init = manager.overlayNode(
+                        "swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address())
+                .run();
+        manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
+                .run();
         Path token = manager.write("token", init);
         Child server = application(lab.loopbackHost(), "properties", "customize", "listen")
                 .agent("name=server,network=backend,state=state,join=" + manager.address() + ",token-file=" + token)
@@ -68,8 +79,15 @@ class GuestTest {
         manager.overlayNode("node", "promote", "server").run();
         Host host = lab.loopbackHost();
         var classPath = new ArrayList<>(MavenProject.classPath("programs/providers"));
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(classPath::add);
-        String output = host.java(classPath, LibraryApplication.class.getName(), host.address(), manager.address(), token.toString())
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .forEach(classPath::add);
+        String output = host.java(
+                        classPath,
+                        LibraryApplication.class.getName(),
+                        host.address(),
+                        manager.address(),
+                        token.toString())
                 .on(Jdk.BUILD)
                 .run();
 

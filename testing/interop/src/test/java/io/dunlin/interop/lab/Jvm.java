@@ -1,6 +1,5 @@
 package io.dunlin.interop.lab;
 
-import java.util.stream.Stream;
 import static java.util.stream.Collectors.joining;
 
 import java.io.File;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +110,9 @@ public final class Jvm {
             command.add("-javaagent:" + readable(AGENT_JAR) + (agentOptions.isEmpty() ? "" : "=" + agentOptions));
         }
         command.add("-cp");
-        command.add(Stream.concat(classPath.apply(jdk).stream(), libraries.stream()).map(this::readable).collect(joining(File.pathSeparator)));
+        command.add(Stream.concat(classPath.apply(jdk).stream(), libraries.stream())
+                .map(this::readable)
+                .collect(joining(File.pathSeparator)));
         command.add(main);
         command.addAll(arguments);
         ProcessBuilder process = host.process(command, ordinaryUser);

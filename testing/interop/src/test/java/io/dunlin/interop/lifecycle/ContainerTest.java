@@ -100,8 +100,13 @@ class ContainerTest {
                 }
                 """);
         var user = new ArrayList<>(OrdinaryUser.prefix());
-        user.addAll(List.of("env", "-u", "XDG_RUNTIME_DIR", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -javaagent:" + jar + "=name=web,private,key-file=/mnt/key"));
-        var command = new ArrayList<>(List.of("unshare", "--mount", "--propagation=private", "sh", "-ec", """
+        user.addAll(List.of(
+                "env",
+                "-u",
+                "XDG_RUNTIME_DIR",
+                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -javaagent:" + jar + "=name=web,private,key-file=/mnt/key"));
+        var command = new ArrayList<>(
+                List.of("unshare", "--mount", "--propagation=private", "sh", "-ec", """
                 mount -t tmpfs secret /mnt; echo "$0" >/mnt/key; chmod 644 /mnt/key; mount -o remount,bind,ro /mnt
                 mount -t tmpfs shm /dev/shm; mount --bind /tmp /tmp; mount -o remount,bind,ro /tmp
                 exec "$@"
@@ -113,14 +118,19 @@ class ContainerTest {
         assertThat(web.output()).contains("dunlin: web is").doesNotContain("dunlin: warning");
 
         user.addAll(0, List.of("nsenter", "--mount", "--net", "--target", Long.toString(web.pid())));
-        assertThat(exec(user, "java", "--limit-modules=java.instrument", "-jar", jar, "status").awaitSuccess()).contains("node web", "everything is up", "ENDPOINT");
-        assertThat(exec(user, "java", "-jar", jar, "explain", "web:8080", "--json").awaitSuccess()).contains("\"reachable\"");
+        assertThat(exec(user, "java", "--limit-modules=java.instrument", "-jar", jar, "status")
+                        .awaitSuccess())
+                .contains("node web", "everything is up", "ENDPOINT");
+        assertThat(exec(user, "java", "-jar", jar, "explain", "web:8080", "--json")
+                        .awaitSuccess())
+                .contains("\"reachable\"");
         Child closed = exec(user, "java", "-jar", jar, "explain", "web:81");
         assertThat(closed.awaitExit()).isEqualTo(1);
         assertThat(closed.output()).contains("fix: ");
         assertThat(exec(user, "java", "-jar", jar, "explain").awaitExit()).isEqualTo(2);
         for (String tool : List.of("java", "javac", "jps")) {
-            assertThat(exec(user, tool, tool.equals("jps") ? "-q" : "-version").awaitSuccess()).doesNotContain("dunlin: ");
+            assertThat(exec(user, tool, tool.equals("jps") ? "-q" : "-version").awaitSuccess())
+                    .doesNotContain("dunlin: ");
         }
     }
 
@@ -136,10 +146,12 @@ class ContainerTest {
         Lab.assumeNamespaces("nft");
         Host first = lab.namespaceHost("first");
         Host second = lab.namespaceHost("second");
-        String rules = "add table ip f; add chain ip f i { type filter hook input priority 0; }; add rule ip f i udp dport 4789 drop";
+        String rules =
+                "add table ip f; add chain ip f i { type filter hook input priority 0; }; add rule ip f i udp dport 4789 drop";
         lab.startIn("second", "nft", List.of("nft", rules)).awaitSuccess();
         String options = "private,join=" + first.address() + ",key-file=" + first.write("key", StartFailureTest.KEY);
         first.java(Puppet.class).agent(options).start().awaitLine("ready as");
-        assertThat(second.java(Puppet.class).agent(options).start().awaitLine("4789")).contains("warning", "data-path-port");
+        assertThat(second.java(Puppet.class).agent(options).start().awaitLine("4789"))
+                .contains("warning", "data-path-port");
     }
 }

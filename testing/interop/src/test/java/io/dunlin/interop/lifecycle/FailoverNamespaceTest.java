@@ -1,23 +1,23 @@
 package io.dunlin.interop.lifecycle;
 
-import java.util.ArrayDeque;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.stream.Collectors;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three clients keep calling three backends: through the agent's sockets, a TUN device, and a published port. */
 @Tag("slow")
@@ -52,16 +52,22 @@ class FailoverNamespaceTest {
                     encrypted: true
                     services: [{name: web, vips: [%s], publish: ["8080:7000"]}]
                     endpoints: [{name: tun, namespace: %s}]
-                """.formatted(control(), edge.address(), key(edge), VIP, lab.namespaces().path(workload.name())));
+                """.formatted(
+                control(), edge.address(), key(edge), VIP, lab.namespaces().path(workload.name())));
         edge.overlayNode("run", "--config", file.toString()).asRoot().start().awaitLine("node edge is ready");
         for (int i = 0; i < 3; i++) {
             listen(start(i == 1));
         }
         Host client = lab.namespaceHost("client");
         // The rule makes the client's node track its connections, including those that are redispatched.
-        clients.put("sockets", client.java(SteadyCaller.class, VIP, "7000").agent(agent(client, "api") + ",allow-from=nobody").start());
+        clients.put(
+                "sockets",
+                client.java(SteadyCaller.class, VIP, "7000")
+                        .agent(agent(client, "api") + ",allow-from=nobody")
+                        .start());
         clients.put("TUN", workload.java(SteadyCaller.class, VIP, "7000").start());
-        clients.put("mesh", client.java(SteadyCaller.class, edge.address(), "8080").start());
+        clients.put(
+                "mesh", client.java(SteadyCaller.class, edge.address(), "8080").start());
         tally(300);
     }
 
@@ -71,8 +77,10 @@ class FailoverNamespaceTest {
         closed.process().send("close");
         closed.process().awaitLine("listener closed");
         assertNoneOfAThousandFails("closed");
-        assertThat(command("service", "inspect", "web")).containsPattern(closed.name() + " on .* avoided on 7000/tcp \\(refused\\)");
-        assertThat(command("explain", "--from", "tun", "web:7000")).contains("avoids " + closed.name() + " on 7000/tcp (refused)");
+        assertThat(command("service", "inspect", "web"))
+                .containsPattern(closed.name() + " on .* avoided on 7000/tcp \\(refused\\)");
+        assertThat(command("explain", "--from", "tun", "web:7000"))
+                .contains("avoids " + closed.name() + " on 7000/tcp (refused)");
         assertThat(run(edge, "curl", "-s", "--noproxy", "*", "http://127.0.0.1:9323/metrics"))
                 .contains("dunlin_service_avoided_backends{network=\"overlay\",service=\"web\"} 1");
         closed.process().terminate();
@@ -83,7 +91,9 @@ class FailoverNamespaceTest {
         run(edge, "kill", "-STOP", Long.toString(replaceOldest(true).process().pid()));
         assertNoneOfAThousandFails("paused");
 
-        run(replaceOldest(false).host(), "nft",
+        run(
+                replaceOldest(false).host(),
+                "nft",
                 "table inet cut { chain in { type filter hook input priority 0; drop; }; chain out { type filter hook output priority 0; drop; }; }");
         assertNoneOfAThousandFails("cut off");
     }
@@ -130,7 +140,9 @@ class FailoverNamespaceTest {
     private void assertNoneFails(String event, int calls) {
         Map<String, String> results = tally(calls);
         System.out.println(event + ": " + results);
-        assertThat(results).as(event).allSatisfy((_, result) -> assertThat(result).startsWith("0 of "));
+        assertThat(results)
+                .as(event)
+                .allSatisfy((_, result) -> assertThat(result).startsWith("0 of "));
     }
 
     private void beginTally() {
@@ -152,10 +164,15 @@ class FailoverNamespaceTest {
         Host host = lab.namespaceHost("w" + started);
         List<Path> classPath = List.of(
                 Path.of("../../cli/target/overlay-node.jar"),
-                Path.of(NamedBackend.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+                Path.of(NamedBackend.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI()));
         String main = NamedBackend.class.getName();
         Jvm jvm = usesLibrary
-                ? host.java(classPath, main, name, key(host), edge.address()).options("--enable-native-access=ALL-UNNAMED")
+                ? host.java(classPath, main, name, key(host), edge.address())
+                        .options("--enable-native-access=ALL-UNNAMED")
                 : host.java(classPath, main, name).agent(agent(host, "web") + ",name=" + name);
         Child process = jvm.options(options).label(name).start();
         process.awaitLine("in main");
@@ -175,7 +192,10 @@ class FailoverNamespaceTest {
     }
 
     private String command(String... words) {
-        Child command = edge.overlayNode(Stream.concat(Stream.of(words), Stream.of("--control", control())).toArray(String[]::new)).asRoot().start();
+        Child command = edge.overlayNode(Stream.concat(Stream.of(words), Stream.of("--control", control()))
+                        .toArray(String[]::new))
+                .asRoot()
+                .start();
         command.awaitExit();
         return command.output();
     }

@@ -1,16 +1,16 @@
 package io.dunlin.interop.lifecycle;
 
+import io.dunlin.overlay.Overlay;
 import java.io.BufferedReader;
 import java.io.DataOutputStream;
+import java.io.IOException;
 import java.io.InputStreamReader;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import java.net.ServerSocket;
-import javax.net.ServerSocketFactory;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import io.dunlin.overlay.Overlay;
-import java.io.IOException;
+import java.nio.file.Path;
+import javax.net.ServerSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend of the service web that answers one byte with its name, and closes its listener in a shutdown hook. The
@@ -25,11 +25,16 @@ public final class NamedBackend {
     public static void main(String[] arguments) throws IOException {
         Overlay overlay = arguments.length == 1
                 ? null
-                : Overlay.named(arguments[0]).service("web").keyFile(Path.of(arguments[1])).join(arguments[2]).start();
+                : Overlay.named(arguments[0])
+                        .service("web")
+                        .keyFile(Path.of(arguments[1]))
+                        .join(arguments[2])
+                        .start();
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         System.out.println("in main");
         input.readLine();
-        ServerSocket listener = (overlay == null ? ServerSocketFactory.getDefault() : overlay.serverSocketFactory()).createServerSocket(PORT);
+        ServerSocket listener = (overlay == null ? ServerSocketFactory.getDefault() : overlay.serverSocketFactory())
+                .createServerSocket(PORT);
         var acceptor = new Thread(() -> serve(listener, arguments[0]));
         acceptor.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(overlay, listener, acceptor)));

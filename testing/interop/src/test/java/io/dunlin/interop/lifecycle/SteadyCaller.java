@@ -1,17 +1,17 @@
 package io.dunlin.interop.lifecycle;
 
-import java.util.ArrayList;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
-import java.net.InetSocketAddress;
+import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Set;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
-import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps calling {@link NamedBackend}s at a host and port, on new connections. The input {@code begin} starts a new tally
@@ -70,7 +70,8 @@ public final class SteadyCaller {
             if (line.equals("begin")) {
                 caller.tally = new Tally();
             } else {
-                System.out.println(words.get(0) + " " + caller.tally.await(Integer.parseInt(words.get(1)), words.subList(2, words.size())));
+                System.out.println(words.get(0) + " "
+                        + caller.tally.await(Integer.parseInt(words.get(1)), words.subList(2, words.size())));
             }
         }
     }

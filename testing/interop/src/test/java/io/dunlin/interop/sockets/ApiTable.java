@@ -46,9 +46,11 @@ public final class ApiTable {
                     for (String from : List.of("unbound", "0.0.0.0", "127.0.0.1", "overlay")) {
                         var row = new ArrayList<String>();
                         for (String to : List.of("0.0.0.0", "127.0.0.1", "127.0.0.2", "overlay")) {
-                            row.add(outcome(() -> connect(api, from.equals("unbound") ? null : at(from, 0), at(to, port))));
+                            row.add(outcome(
+                                    () -> connect(api, from.equals("unbound") ? null : at(from, 0), at(to, port))));
                         }
-                        System.out.println(api + " " + from + " to a listener on " + bound + ": " + String.join(" ", row));
+                        System.out.println(
+                                api + " " + from + " to a listener on " + bound + ": " + String.join(" ", row));
                     }
                 }
             }
@@ -58,7 +60,8 @@ public final class ApiTable {
     }
 
     private static InetSocketAddress at(String host, int port) throws IOException {
-        return new InetSocketAddress(host.equals("overlay") ? InetAddress.getLocalHost() : InetAddress.getByName(host), port);
+        return new InetSocketAddress(
+                host.equals("overlay") ? InetAddress.getLocalHost() : InetAddress.getByName(host), port);
     }
 
     private static String outcome(Callable<Boolean> attempt) throws Exception {
@@ -73,7 +76,8 @@ public final class ApiTable {
     private static boolean listenTwice(Api api, boolean reusesPort) throws IOException {
         try (Listener first = listen(api, new InetSocketAddress(0), reusesPort);
                 Listener second = listen(api, first.local(), reusesPort)) {
-            return second.local().getAddress().isAnyLocalAddress() && second.local().getPort() == first.local().getPort();
+            return second.local().getAddress().isAnyLocalAddress()
+                    && second.local().getPort() == first.local().getPort();
         }
     }
 
@@ -83,13 +87,15 @@ public final class ApiTable {
             socket.setOption(StandardSocketOptions.SO_REUSEPORT, reusesPort).bind(local);
             return new Listener(socket, (InetSocketAddress) socket.getLocalSocketAddress());
         }
-        NetworkChannel channel = api == Api.CHANNEL ? ServerSocketChannel.open() : AsynchronousServerSocketChannel.open();
+        NetworkChannel channel =
+                api == Api.CHANNEL ? ServerSocketChannel.open() : AsynchronousServerSocketChannel.open();
         channel.setOption(StandardSocketOptions.SO_REUSEPORT, reusesPort).bind(local);
         return new Listener(channel, (InetSocketAddress) Objects.requireNonNull(channel.getLocalAddress()));
     }
 
     /** Returns whether an option has survived the choice of the network. */
-    private static boolean connect(Api api, @Nullable InetSocketAddress local, InetSocketAddress remote) throws Exception {
+    private static boolean connect(Api api, @Nullable InetSocketAddress local, InetSocketAddress remote)
+            throws Exception {
         if (api == Api.SOCKET) {
             try (var socket = new Socket()) {
                 socket.setKeepAlive(true);

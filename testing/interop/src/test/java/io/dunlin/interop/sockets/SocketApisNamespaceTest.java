@@ -1,5 +1,7 @@
 package io.dunlin.interop.sockets;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
 import java.util.Base64;
@@ -7,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("slow")
 class SocketApisNamespaceTest {
@@ -35,13 +36,17 @@ class SocketApisNamespaceTest {
     @CsvSource({"listen=both, ok", "listen=overlay, Bind", "private, ok"})
     void allApisChooseTheSameNetwork(String mode, String sharedPort) {
         Host host = lab.namespaceHost("host");
-        String network = "network=backend,encrypted,key-file=" + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+        String network = "network=backend,encrypted,key-file="
+                + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
 
         String output = host.java(ApiTable.class).agent(network + "," + mode).run();
 
         for (ApiTable.Api api : ApiTable.Api.values()) {
             assertThat(output.lines().filter(line -> line.startsWith(api + " ")))
-                    .containsExactlyElementsOf((TABLE + sharedPort).lines().map(line -> api + " " + line).toList());
+                    .containsExactlyElementsOf((TABLE + sharedPort)
+                            .lines()
+                            .map(line -> api + " " + line)
+                            .toList());
         }
     }
 }

@@ -37,7 +37,8 @@ public final class Candidate {
         this.isAwaited = observed.awaited().contains(node.id());
         this.isLost = !isAwaited && observed.lost().contains(node.id());
         this.isSuspected = !isAwaited && observed.suspected().contains(node.id());
-        this.isUnresponsive = !isAwaited && !isSuspected && observed.unresponsive().contains(node.id());
+        this.isUnresponsive =
+                !isAwaited && !isSuspected && observed.unresponsive().contains(node.id());
         this.freeMilliCpus = capacity.resources().milliCpus();
         this.freeMemory = capacity.resources().memoryBytes();
     }

@@ -1,9 +1,9 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.scheduler.TaskKinds;

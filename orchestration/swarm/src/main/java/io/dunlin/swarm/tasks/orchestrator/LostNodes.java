@@ -1,13 +1,12 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.state.Heartbeat;
-import java.util.HashSet;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
@@ -17,6 +16,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

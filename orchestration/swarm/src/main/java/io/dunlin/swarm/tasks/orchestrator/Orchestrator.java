@@ -125,7 +125,8 @@ public final class Orchestrator implements AutoCloseable {
     private Map<String, String> waiting = new HashMap<>();
 
     /** The inputs of the latest scheduling pass. Scheduling is skipped while they are unchanged. */
-    private record PlanInputs(long changes, Set<String> lost, Set<String> suspected, Set<String> unresponsive, Set<String> awaited) {
+    private record PlanInputs(
+            long changes, Set<String> lost, Set<String> suspected, Set<String> unresponsive, Set<String> awaited) {
         static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of(), Set.of(), Set.of());
     }
 
@@ -321,7 +322,8 @@ public final class Orchestrator implements AutoCloseable {
         }
         return TaskPlanner.plan(
                 state,
-                new Observed(inputs.lost(), inputs.suspected(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
+                new Observed(
+                        inputs.lost(), inputs.suspected(), inputs.unresponsive(), inputs.awaited(), timers.observed()),
                 parsed,
                 () -> Identifiers.next(host.random()),
                 host.clock().millis());

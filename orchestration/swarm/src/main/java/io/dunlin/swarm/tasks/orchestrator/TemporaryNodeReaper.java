@@ -1,10 +1,10 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
-import io.dunlin.cluster.state.Heartbeat;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
@@ -76,7 +76,9 @@ final class TemporaryNodeReaper {
                         .toList());
         lostSince.keySet().retainAll(lost);
         long now = host.nanoClock().getAsLong();
-        long graceNanos = Math.max(GRACE.toNanos(), Heartbeat.gracePeriod(leader.read(ClusterState::heartbeat)).toNanos());
+        long graceNanos = Math.max(
+                GRACE.toNanos(),
+                Heartbeat.gracePeriod(leader.read(ClusterState::heartbeat)).toNanos());
         for (NodeEntry node : vanished) {
             if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= graceNanos
                     && leader.change(new Command.RemoveTemporaryNode(node.id())) instanceof Outcome.Done) {

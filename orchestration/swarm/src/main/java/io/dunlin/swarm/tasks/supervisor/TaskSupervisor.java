@@ -1,7 +1,5 @@
 package io.dunlin.swarm.tasks.supervisor;
 
-import java.util.OptionalLong;
-import io.dunlin.swarm.overlay.AddressShortage;
 import io.dunlin.cluster.manager.Wakeup;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskDetails.Health;
@@ -11,6 +9,7 @@ import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.AddressShortage;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.readiness.ServicePorts;
 import io.dunlin.swarm.tasks.AgentEnvironment;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**

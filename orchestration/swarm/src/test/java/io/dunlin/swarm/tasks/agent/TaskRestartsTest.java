@@ -1,6 +1,5 @@
 package io.dunlin.swarm.tasks.agent;
 
-import io.dunlin.swarm.overlay.AddressShortage;
 import static io.dunlin.swarm.tasks.agent.ScriptedNode.PROGRAM;
 import static io.dunlin.swarm.tasks.agent.ScriptedNode.TASK;
 import static java.time.Duration.ofSeconds;
@@ -15,6 +14,7 @@ import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.AddressShortage;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.util.List;
