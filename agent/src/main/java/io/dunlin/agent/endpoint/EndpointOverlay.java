@@ -1,6 +1,5 @@
 package io.dunlin.agent.endpoint;
 
-import java.util.function.IntConsumer;
 import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
@@ -17,6 +16,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /** Presents an attached endpoint to the patches. Its subnets stay the overlay's after the node has closed. Thread-safe. */
 public final class EndpointOverlay implements Overlay, AutoCloseable {
@@ -32,14 +32,19 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final Thread watcher;
 
     /** Starts to watch the network's names. */
-    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, EndpointFirewall firewall, IntConsumer managementPorts) {
-this.managementPorts = managementPorts;
+    public EndpointOverlay(
+            OverlayNetwork network,
+            Endpoint endpoint,
+            EndpointFirewall firewall,
+            NamePolicy policy,
+            IntConsumer managementPorts) {
+        this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
         this.sockets = endpoint.socketHost();
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
-        this.names = new OverlayNames(network.spec().name(), network.services()::zone);
+        this.names = new OverlayNames(network.spec().name(), policy, network.services()::zone);
         this.watcher =
                 Thread.ofPlatform().daemon().name("dunlin-endpoint-monitor").start(RestartingLoop.of(this::watch));
     }
@@ -128,6 +133,14 @@ this.managementPorts = managementPorts;
     public Optional<List<InetAddress>> lookup(String name) {
         return names.lookup(name)
                 .map(found -> found.stream().map(IpAddress::toInetAddress).toList());
+    }
+
+    /** Replaces a Kubernetes name in {@code HOST:PORT} with the overlay's, which is the only one that the node knows. */
+    public String translate(String target) {
+        int colon = Math.max(0, target.indexOf(':'));
+        return names.translate(target.substring(0, colon))
+                .map(name -> name + target.substring(colon))
+                .orElse(target);
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves the daemon's control API for the JVM's node, without the commands that would take the endpoint away from the
@@ -44,6 +45,7 @@ import java.util.function.Supplier;
  * @param network the name of the JVM's network
  * @param endpoint the JVM's endpoint, with its current addresses
  * @param labels the labels of that endpoint
+ * @param targets translates a target as the application would dial it into one that the node knows
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
 record AgentControl(
@@ -54,6 +56,7 @@ record AgentControl(
         String network,
         Supplier<EndpointSpec> endpoint,
         Map<String, String> labels,
+        UnaryOperator<String> targets,
         Predicate<String> modules)
         implements SwarmHost.Node {
     /** The requests that are allowed besides queries. Any other one is refused, including those that are added later. */
@@ -122,7 +125,7 @@ record AgentControl(
     private ExplainReply explain(Explain request) throws IOException, InterruptedException {
         String from = Objects.requireNonNullElse(request.from(), endpoint.get().name());
         return new ExplainHandler(node, new LocalNetworks(reload.networks(), JoinPolicy.STATIC))
-                .explain(new Explain(request.target(), from, request.network()));
+                .explain(new Explain(targets.apply(request.target()), from, request.network()));
     }
 
     private EndpointsReply listEndpoints(ListEndpoints request) {

@@ -24,8 +24,8 @@ final class PropertyPatches implements PatchGroup {
             "java.net.preferIPv4Stack", "java.net.preferIPv6Addresses", "jdk.net.hosts.file", "java.security.egd",
             "java.security.properties", "java.util.Arrays.useLegacyMergeSort", "jdk.includeInExceptions", "crypto.policy", "securerandom.source", "jdk.crypto.disabledAlgorithms", "jdk.security.defaultKeySize", "jdk.security.provider.preferred", "java.nio.channels.spi.SelectorProvider");
 
-    private static final Patch SET = Patch.before(
-            "static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
+    private static final Patch SET =
+            Patch.before("static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
 
     private static final Patch SET_SECURITY = Patch.before("static java.security.Security.setProperty(Ljava/lang/String;Ljava/lang/String;)V");
 
@@ -75,7 +75,9 @@ final class PropertyPatches implements PatchGroup {
         }
         try {
             // Java 17 lacks this method, and the pool refuses if the property was also given with -D.
-            ForkJoinPool.class.getMethod("setParallelism", int.class).invoke(ForkJoinPool.commonPool(), Integer.parseInt(value));
+            ForkJoinPool.class
+                    .getMethod("setParallelism", int.class)
+                    .invoke(ForkJoinPool.commonPool(), Integer.parseInt(value));
             return true;
         } catch (ReflectiveOperationException | NumberFormatException e) {
             Console.log(Console.Level.DEBUG, "cannot resize the common pool", e);

@@ -8,11 +8,14 @@ import io.dunlin.tcp.Loopback;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,5 +80,35 @@ class SocketHostTest {
         here.signalTo(() -> retransmitted.complete(Thread.currentThread()));
         retransmitted.get();
         assertThat(victim.get()).isNull();
+    }
+
+    @Test
+    void aClosingListenerRefusesNewConnectionsAndLetsItsAcceptorTakeTheOthers() throws Exception {
+        var address = new InetSocketAddress(Loopback.IPV4.toInetAddress(), 80);
+        try (var listener = new OverlayServerSocket(near);
+                var first = new OverlaySocket(near);
+                var queued = new OverlaySocket(near);
+                var late = new OverlaySocket(near)) {
+            listener.bind(address);
+            first.connect(address);
+            listener.accept().close();
+            queued.connect(address);
+            var closing = new FutureTask<>(() -> {
+                listener.close(Duration.ofDays(1));
+                return true;
+            });
+            Thread closer = Thread.ofPlatform().daemon().start(closing);
+            while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+
+            assertThatThrownBy(() -> late.connect(address)).isInstanceOf(ConnectException.class);
+            try (var accepted = listener.accept()) {
+                assertThatThrownBy(listener::accept).isInstanceOf(SocketException.class);
+                closing.get();
+                accepted.getOutputStream().write(7);
+                assertThat(accepted.getPort()).isEqualTo(queued.getLocalPort());
+            }
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
@@ -88,6 +89,9 @@ public interface ClusterMember {
      * @param hasRoamed whether this host's address has changed, which breaks the connections to the managers silently
      */
     default void onLinksChanged(List<InetSocketAddress> members, boolean hasRoamed) {}
+
+    /** Sets the source of the members through which a worker reaches its managers when all of its own addresses fail. */
+    default void setDetours(Supplier<List<InetSocketAddress>> members) {}
 
     /** Returns a manager's address; empty if it is unknown. */
     Optional<InetSocketAddress> find(String manager);

@@ -4,8 +4,14 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.ipam.Address;
+import io.dunlin.ipam.Command.RequestSubnet;
+import io.dunlin.ipam.Family;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;
+import io.dunlin.ipam.MalformedStateException;
+import io.dunlin.ipam.Requester;
+import io.dunlin.ipam.Result;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
 import java.time.Duration;
@@ -15,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The replicated state machine of a swarm. {@link #apply} is deterministic, so all managers reach the same state from
@@ -24,7 +31,7 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 8;
+    public static final int NEWEST_LEVEL = 9;
 
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
@@ -55,6 +62,9 @@ public final class ClusterState {
 
     /** The lowest state format level whose nodes can read a volume name that only a plugin accepts. */
     public static final int VOLUME_NAMES_LEVEL = 8;
+
+    /** The lowest state format level in which the {@link #heartbeat} can be set. */
+    public static final int HEARTBEAT_LEVEL = 9;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -153,6 +163,19 @@ public final class ClusterState {
         return data.pools.config();
     }
 
+    /** Returns the free subnets in the order in which the pools would allocate them, without changing this state. */
+    public Stream<Subnet> nextSubnets(Family family) {
+        IpamState copy;
+        try {
+            copy = IpamState.read(data.pools.toBytes(), UsageListener.NONE);
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("the address pools cannot be copied", e);
+        }
+        var request = new RequestSubnet(Requester.ANONYMOUS, family, data.nowMillis);
+        return Stream.iterate(copy.apply(request), Result.Granted.class::isInstance, _ -> copy.apply(request))
+                .map(Result::orElseThrow);
+    }
+
     public List<Usage> usage() {
         return data.pools.usage();
     }
@@ -203,6 +226,11 @@ public final class ClusterState {
     /** Returns whether the swarm refuses nodes and identities that cannot be verified. This is never turned off again. */
     public boolean requiresVerified() {
         return data.requiresVerified;
+    }
+
+    /** Returns the period of the dispatcher {@link Heartbeat}. */
+    public Duration heartbeat() {
+        return data.heartbeat;
     }
 
     /** Returns the generation of the gossip key: one for each removed node, and for each batch of departed ones. */

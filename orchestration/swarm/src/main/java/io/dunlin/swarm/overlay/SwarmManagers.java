@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
+import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
@@ -27,10 +28,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,6 +205,16 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
+    public Optional<Duration> gracePeriod() {
+        return membership.assignments().flatMap(each -> each.view().heartbeat()).map(Heartbeat::gracePeriod);
+    }
+
+    @Override
+    public void onMembers(Supplier<List<InetSocketAddress>> members) {
+        membership.setDetours(members);
+    }
+
+    @Override
     public void onLinkServer(LinkServer server) {
         if (host.tunnels() instanceof LinkTunnels tunnels) {
             tunnels.setServer(server);
@@ -219,6 +232,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public void stop() {
+        membership.setDetours(List::of);
         if (host.tunnels() instanceof LinkTunnels tunnels) {
             tunnels.setServer(null);
         }

@@ -1,6 +1,8 @@
 package io.dunlin.interop.guest;
 
 import java.util.regex.Pattern;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jdk;
@@ -14,7 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("slow")
 class GuestTest {
@@ -24,7 +25,9 @@ class GuestTest {
     final Lab lab = new Lab();
 
     private static Jvm application(Host host, String... commands) {
-        return host.java(Application.class, commands).libraries(MavenProject.classPath("programs/providers")).options("-Xss256k");
+        return host.java(Application.class, commands)
+                .libraries(MavenProject.classPath("programs/providers"))
+                .options("-Xss256k");
     }
 
     private static Jvm withLibrary(Host host, Class<?> main, String... arguments) {
@@ -41,8 +44,11 @@ class GuestTest {
     @Test
     void aClusterWithAKeyToleratesTheApplicationsSettingsAndStackOverflows() {
         Host host = lab.loopbackHost();
-        String network = "network=backend,encrypted,key-file=" + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
-        Child server = application(host, "properties", "customize", "listen").agent("name=server," + network).start();
+        String network = "network=backend,encrypted,key-file="
+                + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+        Child server = application(host, "properties", "customize", "listen")
+                .agent("name=server," + network)
+                .start();
         assertPropertiesTakeEffect(server);
         assertThat(server.awaitValue("customize -> ")).isEqualTo("Conscrypt");
         server.awaitLine("listen -> ");

@@ -14,6 +14,7 @@ import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.AddressShortage;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.util.List;
@@ -359,5 +360,17 @@ class TaskRestartsTest {
         node.restart();
         node.leaveSwarm();
         assertThat(node.hasLeft).isTrue();
+    }
+
+    @Test
+    void aTaskWaitsOutTheQuarantineOfAnAddressButFailsInASubnetThatStaysFull() {
+        node.canStart = false;
+        node.startError = "the engine says: " + AddressShortage.describe("10.9.0.0/28 is exhausted");
+        node.assign(LIMITED);
+        node.advance(70);
+        assertThat(node.status()).startsWith("STARTING").contains("is exhausted");
+        assertThat(node.task().details().failures()).isZero();
+        node.advance(30);
+        assertThat(node.task().details().failures()).isPositive();
     }
 }
