@@ -1,5 +1,6 @@
 package io.dunlin.interop.guest;
 
+import java.util.List;
 import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
