@@ -89,6 +89,6 @@ class GuestTest {
         do {
             nodes = manager.overlayNode("node", "ls").run();
         } while (!PROMOTED.matcher(nodes).find() && System.nanoTime() - deadline < 0);
-        assertThat(nodes).containsPattern(PROMOTED);
+        assertThat(nodes).as("the nodes, after %s", server.output()).containsPattern(PROMOTED);
     }
 }
