@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class BackendChoice {
     private final FlowTable flows;
     private final Predicate<Member> isUsable = this::isUsable;
-    private final Predicate<Member> isPreferred = member -> !isAvoided(member) && isUsable(member);
+    private final Predicate<Member> isPreferred = this::isPreferred;
 
     // The flow for which a backend is being chosen.
     private FlowKey key;
@@ -74,6 +74,10 @@ final class BackendChoice {
     private boolean isAvoided(Member member) {
         return key.protocol == IpProtocol.TCP && member.history().isAvoided(target, nowNanos);
     }
+
+    private boolean isPreferred(Member member) {
+ return !isAvoided(member) && isUsable(member);
+}
 
     private boolean isUsable(Member member) {
         IpAddress address = member.address(key.isIpv4());

@@ -62,6 +62,7 @@ public enum SocketError {
         return known;
     }
 
+    @SuppressWarnings("AddressSelection") // The addresses are literals.
     private String provoke() throws IOException {
         var loopback = new InetSocketAddress("127.0.0.1", 0);
         try (var bound = SocketChannel.open(StandardProtocolFamily.INET);
