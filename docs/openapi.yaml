@@ -18,6 +18,8 @@ paths:
               schema:
                 type: object
                 properties:
+                  socket: {type: string, description: "The socket implementation, with the reason for any fallback"}
+                  cipher: {type: string, description: "The AES-GCM engine, if the node has needed one"}
                   reachability: {$ref: '#/components/schemas/Reachability'}
                   peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         default: {$ref: '#/components/responses/Refused'}

@@ -20,6 +20,10 @@
       <artifactId>ipam</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>vxlan-core</artifactId>
+    </dependency>
+    <dependency>
       <!-- The JDK can read certificates but cannot create them. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

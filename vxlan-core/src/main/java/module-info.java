@@ -7,6 +7,14 @@ module io.dunlin.vxlan {
     requires static transitive org.jspecify;
 
     exports io.dunlin.vxlan;
+    exports io.dunlin.vxlan.host to
+            io.dunlin.cluster,
+            io.dunlin.daemon,
+            io.dunlin.engine,
+            io.dunlin.ipsec,
+            io.dunlin.node,
+            io.dunlin.overlay,
+            io.dunlin.swarm;
     exports io.dunlin.vxlan.io;
     exports io.dunlin.vxlan.io.linux;
     exports io.dunlin.vxlan.packet;

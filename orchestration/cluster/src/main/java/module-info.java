@@ -19,6 +19,7 @@ module io.dunlin.cluster {
             io.dunlin.swarm;
 
     requires io.dunlin.ipam;
+    requires io.dunlin.vxlan;
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires static org.jspecify;

@@ -6,18 +6,15 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /** The unbuffered destination of {@code overlay-node capture}: a file, a named pipe or standard output. */
 final class CaptureOutput extends OutputStream {
@@ -53,14 +50,8 @@ final class CaptureOutput extends OutputStream {
         if (file.equals(STANDARD_OUTPUT)) {
             return new CaptureOutput(new FileOutputStream(FileDescriptor.out), "standard output");
         }
-        FileAttribute<?>[] mode =
-                file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                        ? new FileAttribute<?>[] {
-                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                        }
-                        : new FileAttribute<?>[0];
         try {
-            var channel = Files.newByteChannel(file, Set.of(CREATE, TRUNCATE_EXISTING, WRITE), mode);
+            var channel = PrivateFiles.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
             return new CaptureOutput(Channels.newOutputStream(channel), file.toString());
         } catch (NoSuchFileException e) {
             throw new BadInput("cannot write " + file + ": its directory does not exist", e);

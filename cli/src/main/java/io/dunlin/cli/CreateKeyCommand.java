@@ -1,24 +1,17 @@
 package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -54,26 +47,9 @@ final class CreateKeyCommand extends ConsoleCommand implements Runnable {
         out().flush();
     }
 
-    /** Sets the permissions as it creates the file, so that nobody else can ever have opened it. */
     private void create() throws IOException {
         var key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        ByteBuffer line = US_ASCII.encode(Base64.getEncoder().encodeToString(key) + "\n");
-        FileAttribute<?>[] attributes =
-                file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                        ? new FileAttribute<?>[] {
-                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                        }
-                        : new FileAttribute<?>[0];
-        FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
-        try (channel) {
-            while (line.hasRemaining()) {
-                channel.write(line);
-            }
-            channel.force(true);
-        } catch (IOException e) {
-            Files.deleteIfExists(file); // An empty file would make the next attempt fail too.
-            throw e;
-        }
+        PrivateFiles.create(file, (Base64.getEncoder().encodeToString(key) + "\n").getBytes(US_ASCII));
     }
 }

@@ -130,6 +130,12 @@ final class StatusCommand extends ClientCommand {
         if (keys != null) {
             lines.add("keys: " + NetworkText.keys(keys));
         }
+        if (status.socket() != null) {
+            lines.add("socket: " + status.socket());
+        }
+        if (status.cipher() != null) {
+            lines.add("cipher: " + status.cipher());
+        }
         return lines;
     }
 

@@ -48,6 +48,8 @@ class StatusCommandTest {
         var status = new StatusReply(
                 "host1",
                 "192.168.39.1 port 4789",
+                "linux (sendmmsg; no UDP_SEGMENT)",
+                "JDK",
                 "192.168.39.1:7946",
                 new ReachabilityReply(
                         "reachable", "", "192.168.39.1", List.of(), "none", List.of(), List.of(), List.of(), List.of()),
@@ -103,6 +105,8 @@ class StatusCommandTest {
                   db         10.0.0.13   host2   -
                 service backend/web: 10.0.0.4, 80:8080/tcp, 0 of 0 backends healthy
                 keys: epoch 3, next due 2026-01-31T12:00:00Z, nodes to send to 2 (2 signed)
+                socket: linux (sendmmsg; no UDP_SEGMENT)
+                cipher: JDK
                 """.lines().toArray(String[]::new));
     }
 
@@ -113,7 +117,7 @@ class StatusCommandTest {
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
         var status = new StatusReply(
-                "host1", "", null, null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
+                "host1", "", null, null, null, null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
 
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)

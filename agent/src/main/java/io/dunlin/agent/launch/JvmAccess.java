@@ -1,13 +1,13 @@
 package io.dunlin.agent.launch;
 
-import java.util.Objects;
 import io.dunlin.agent.patch.bytecode.JavaBase;
-import java.io.IOException;
+import io.dunlin.vxlan.host.JdkModule;
 import java.lang.instrument.Instrumentation;
 import java.lang.module.FindException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,14 +42,11 @@ final class JvmAccess {
      * Loads the JDK modules that the node needs. A JVM that is started with {@code -m} has only those that the
      * application requires.
      *
-     * @throws IOException if the runtime image lacks one
+     * @throws JdkModule.MissingException if the runtime image lacks one
      */
-    void loadRequiredModules() throws IOException {
-        if (!loadModule("jdk.net")) {
-            throw new IOException("the Java runtime in " + System.getProperty("java.home")
-                    + " lacks the module jdk.net, which the agent needs: use a full JDK, or run jlink with"
-                    + " --add-modules java.instrument,jdk.net");
-        }
+    void loadRequiredModules() {
+        var _ = loadModule("jdk.net");
+        JdkModule.NET.require("the agent");
     }
 
     /** Makes a module of the runtime image available to the agent. Returns false if the image does not have it. */

@@ -13,6 +13,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.vxlan.host.JdkModule;
 import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
@@ -93,7 +94,7 @@ public final class Launcher {
         }
     }
 
-    private void prepareJvm() throws IOException {
+    private void prepareJvm() {
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
         if (Runtime.getRuntime().availableProcessors() > 1) {
@@ -211,6 +212,7 @@ public final class Launcher {
         }
         boolean isExpected = failure instanceof BadInput
                 || failure instanceof IOException
+                || failure instanceof JdkModule.MissingException
                 || failure instanceof UnsupportedJdkException;
         Console.log(Console.Level.DEBUG, "the start failed", failure);
         if (failure instanceof OutOfMemoryError) {

@@ -79,7 +79,7 @@ record AgentControl(
             socket.serve(new RouteTable(() -> routes(nodeRoutes, path)));
             Console.info("control socket " + path);
             return Optional.of(socket);
-        } catch (IOException | BadInput | UnsupportedOperationException e) {
+        } catch (IOException | BadInput e) {
             Console.warn("\"overlay-node status\" cannot query this JVM: " + OneLine.of(e));
             return Optional.empty();
         }

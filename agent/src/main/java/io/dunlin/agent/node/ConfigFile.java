@@ -8,6 +8,7 @@ import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.host.JdkModule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
      * @throws BadInput if the file is invalid, or does not identify one network and one endpoint
      */
     static ConfigFile read(Path path, AgentOptions options) {
+        JdkModule.LOGGING.require("the option config");
         NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.read(path));
         if (options.statusPort().isPresent()) {
             int port = options.statusPort().get().port();

@@ -2,6 +2,7 @@ package io.dunlin.cli.demo;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.dunlin.vxlan.host.PrivateFiles;
 import io.dunlin.vxlan.io.FileOwner;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -15,7 +16,6 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileOwnerAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,12 +44,11 @@ final class LockedDirectory implements AutoCloseable {
      * appended, starting with {@code .2}.
      */
     static LockedDirectory create(Path parent, String name) throws IOException {
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         Files.createDirectories(parent);
         for (int i = 1; ; i++) {
             Path path = parent.resolve(i == 1 ? name : name + "." + i);
             try {
-                Files.createDirectory(path, ownerOnly);
+                PrivateFiles.createDirectory(path);
             } catch (FileAlreadyExistsException e) {
                 if (i < 100) {
                     continue;

@@ -2,6 +2,7 @@ package io.dunlin.daemon.api;
 
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -35,6 +36,8 @@ public final class ControlPath {
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
+    private static final boolean IS_POSIX = PrivateFiles.isPosix(Path.of(""));
+
     private ControlPath() {}
 
     /** Returns the default path of a node's socket: {@code ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock}. */
@@ -42,10 +45,11 @@ public final class ControlPath {
         return directory(environment).resolve(name + ".sock");
     }
 
-    /** Returns the default directory of control sockets. */
+    /** Returns the default directory of control sockets. Windows has {@code %LOCALAPPDATA%} in place of {@code /run}. */
     public static Path directory(Map<String, String> environment) {
         String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
-        return Path.of(runtime.isBlank() ? "/run" : runtime, "dunlin");
+        String system = IS_POSIX ? "/run" : environment.getOrDefault("LOCALAPPDATA", System.getProperty("user.home"));
+        return Path.of(runtime.isBlank() ? system : runtime, "dunlin");
     }
 
     /**
@@ -56,12 +60,12 @@ public final class ControlPath {
      */
     public static Path writable(String name, Map<String, String> environment) throws IOException {
         Path directory = directory(environment);
-        if (Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
+        if (!IS_POSIX || Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
             return of(name, environment);
         }
         Path spare = spareDirectory();
         try {
-            Files.createDirectory(spare, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            PrivateFiles.createDirectory(spare);
         } catch (FileAlreadyExistsException _) {
             // The owner and the permissions of the existing directory are checked below.
         }
@@ -75,7 +79,7 @@ public final class ControlPath {
     /** Returns the second directory that {@link #writable} uses, if it exists and no other user can write to it. */
     public static Optional<Path> existingSpareDirectory() throws IOException {
         Path spare = spareDirectory();
-        return Files.exists(spare) && isPrivate(spare) ? Optional.of(spare) : Optional.empty();
+        return IS_POSIX && Files.exists(spare) && isPrivate(spare) ? Optional.of(spare) : Optional.empty();
     }
 
     /** The directory does not depend on {@code java.io.tmpdir}, which differs between the JVM and the command. */

@@ -2,6 +2,8 @@ package io.dunlin.ipsec.aead;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -24,7 +26,7 @@ public final class AeadEngines {
     public record Tested(AeadEngine engine, long nanosPerKilobyte) {}
 
     /** An engine that has not been loaded yet. */
-    private record Candidate(String name, Supplier<Probe> probe) {}
+    private record Candidate(String name, boolean isNative, Supplier<Probe> probe) {}
 
     /**
      * The AES-GCM implementations, ordered from fastest to slowest for packet-sized messages (docs/adr/0016). Bouncy
@@ -34,8 +36,8 @@ public final class AeadEngines {
     private static final List<Candidate> CANDIDATES = List.of(
             nativeCandidate("ipsec-mb", IpsecMb::probe),
             nativeCandidate("OpenSSL", Openssl::probe),
-            new Candidate("JDK", () -> new Probe.Found(new JdkCipher())),
-            new Candidate("Bouncy Castle", BouncyCastle::probe));
+            new Candidate("JDK", false, () -> new Probe.Found(new JdkCipher())),
+            new Candidate("Bouncy Castle", false, BouncyCastle::probe));
 
     private final List<Tested> tested;
     private final List<Probe.Missing> missing;
@@ -45,21 +47,39 @@ public final class AeadEngines {
         this.missing = missing;
     }
 
-    /** The agent also runs on Java 17, which cannot call native code. */
     private static Candidate nativeCandidate(String name, Supplier<Probe> probe) {
-        return new Candidate(
-                name, Runtime.version().feature() < 21 ? () -> new Probe.Missing(name, "needs Java 21") : probe);
+        return new Candidate(name, true, () -> probeNative(name, probe));
+    }
+
+    /** A native engine is only an optimization, so one that cannot be linked counts as missing. */
+    static Probe probeNative(String name, Supplier<Probe> probe) {
+        if (Runtime.version().feature() < 21) { // The agent also runs on Java 17.
+            return new Probe.Missing(name, "needs Java 21");
+        }
+        try {
+            return probe.get();
+        } catch (IllegalCallerException | NoSuchElementException | LinkageError e) {
+            Module module = AeadEngines.class.getModule();
+            return new Probe.Missing(
+                    name,
+                    module.isNativeAccessEnabled()
+                            ? "cannot be linked: " + Objects.requireNonNullElse(e.getCause(), e)
+                            : "native access is not enabled: start java with --enable-native-access="
+                                    + Objects.requireNonNullElse(module.getName(), "ALL-UNNAMED"));
+        }
     }
 
     /**
      * Loads the fastest available AES-GCM implementation, trying ipsec-mb, OpenSSL and the JDK in that order. Unlike
-     * {@link #find}, this method stops at the first one that is available.
+     * {@link #find}, this method stops at the first one that is available. Without native access it loads no library,
+     * because the JVM would either refuse, or warn and then grant that access to the whole class path.
      *
      * @throws IllegalStateException if the engine fails the self-test
      */
     public static AeadEngine loadBest() {
+        boolean hasNativeAccess = AeadEngines.class.getModule().isNativeAccessEnabled();
         for (Candidate candidate : CANDIDATES) {
-            if (candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
+            if ((hasNativeAccess || !candidate.isNative()) && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
                 return SelfTest.checked(engine);
             }
         }

@@ -5,34 +5,23 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
-import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
-import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
-import java.util.Set;
 
-/** The local file system, which must support POSIX permissions. */
+/** The local file system. */
 final class RealDisk implements Disk {
-    private static final Set<PosixFilePermission> PRIVATE = Set.of(OWNER_READ, OWNER_WRITE);
-
     @Override
     public void create(Path file, byte[] content) throws IOException {
         Files.deleteIfExists(file); // Delete any file left over from an interrupted write.
-        try (var channel =
-                FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(PRIVATE))) {
-            var rest = ByteBuffer.wrap(content);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
+        try (var channel = PrivateFiles.open(file, CREATE_NEW, WRITE)) {
+            PrivateFiles.write(channel, content);
             // Add the file path, because OS error messages such as "No space left on device" do not include it.
         } catch (IOException e) {
             throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
@@ -53,25 +42,24 @@ final class RealDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, READ)) {
-            channel.force(true);
-        }
+        PrivateFiles.syncDirectory(directory);
     }
 
     @Override
     public Optional<byte[]> read(Path file, int maxBytes) throws IOException {
-        PosixFileAttributes attributes;
+        BasicFileAttributes attributes;
         try {
-            attributes = Files.readAttributes(file, PosixFileAttributes.class, NOFOLLOW_LINKS);
+            attributes = Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
         if (!attributes.isRegularFile()) {
             throw new KeyRingException("not a regular file");
         }
-        if (!PRIVATE.containsAll(attributes.permissions())) {
+        Optional<String> mode = PrivateFiles.excessiveMode(file);
+        if (mode.isPresent()) {
             throw new KeyRingException(
-                    "mode " + PosixFilePermissions.toString(attributes.permissions())
+                    "mode " + mode.get()
                             + ", expected rw-------: other users may have read the keys. Delete the file so that the cluster generates new keys");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {

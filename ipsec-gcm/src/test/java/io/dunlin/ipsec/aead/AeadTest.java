@@ -234,4 +234,13 @@ class AeadTest {
     private static void flip(Memory memory, int bit) {
         memory.u8(bit / 8, memory.u8(bit / 8) ^ 1 << bit % 8);
     }
+
+    @Test
+    void aLibraryThatCannotBeLinkedCountsAsMissing() {
+        AeadEngines.Probe probe = AeadEngines.probeNative("OpenSSL", () -> {
+            throw new ExceptionInInitializerError(new UnsupportedOperationException("no linker"));
+        });
+
+        assertThat(probe).isEqualTo(new AeadEngines.Probe.Missing("OpenSSL", "cannot be linked: java.lang.UnsupportedOperationException: no linker"));
+    }
 }

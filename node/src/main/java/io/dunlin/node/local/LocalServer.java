@@ -98,7 +98,15 @@ public final class LocalServer implements AutoCloseable {
             Duration stepTimeout,
             Service service)
             throws IOException {
-        var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        ServerSocketChannel listener;
+        try {
+            listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        } catch (UnsupportedOperationException e) {
+            throw new IOException(
+                    "the " + purpose.name() + " needs Unix domain sockets, which this system lacks:"
+                            + " use Linux, macOS, or Windows 10 or Server 2019 and later",
+                    e);
+        }
         try {
             var file = SocketFile.bind(
                     path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));

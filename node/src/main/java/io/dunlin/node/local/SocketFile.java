@@ -1,5 +1,6 @@
 package io.dunlin.node.local;
 
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>bind(2) applies the process's umask, and changing the mode afterwards leaves a window in which anyone can connect.
  * The socket is therefore bound inside a new directory with mode 0700. Its permissions are set there, and it is then
  * renamed into place. The rename also atomically replaces any stale socket left by a crashed node.
+ *
+ * <p>Windows has no umask. There the socket is bound in place, and inherits the access control list of its directory.
  */
 public final class SocketFile implements AutoCloseable {
     /**
@@ -69,16 +72,23 @@ public final class SocketFile implements AutoCloseable {
             throw new SocketTakenException(
                     purpose.name() + " path " + path + " is a directory: specify a file in it", null);
         }
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-        Path temporaryDirectory;
+        boolean isPosix = PrivateFiles.isPosix(path);
+        Path temporaryDirectory = directory.resolve(hiddenName(random));
         try {
-            Files.createDirectories(directory, ownerOnly);
-            temporaryDirectory = Files.createDirectory(directory.resolve(hiddenName(random)), ownerOnly);
+            PrivateFiles.createDirectories(directory);
+            if (isPosix) {
+                PrivateFiles.createDirectory(temporaryDirectory);
+            }
         } catch (IOException e) {
             throw new SocketTakenException(
                     "cannot create the " + purpose.name() + " " + path + ": " + reason(e)
                             + ": specify a writable location (" + purpose.setting() + ")",
                     e);
+        }
+        if (!isPosix) {
+            Files.deleteIfExists(path);
+            binding.bind(path);
+            return new SocketFile(path, key(path));
         }
         Path temporary = temporaryDirectory.resolve("s");
         try {

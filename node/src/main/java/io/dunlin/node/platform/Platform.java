@@ -7,6 +7,7 @@ import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.vxlan.host.JdkModule;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -32,6 +33,10 @@ public interface Platform {
      * @throws IOException if that platform is not available on this machine
      */
     static Platform choose(NodeConfig config) throws IOException {
+        GossipConfig gossip = config.gossip();
+        if (gossip != null && gossip.keyRing() != null) {
+            JdkModule.ELLIPTIC_CURVES.require("the key exchange");
+        }
         String unavailableReason = Linux.unavailableReason().orElse("");
         return switch (config.socket()) {
             case PORTABLE -> new PortablePlatform("as configured");

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * in-memory endpoints.
  */
 class PortablePlatform implements Platform {
+    private static final int ETHERNET_MTU = 1500;
+
     private final String remark;
 
     /**
@@ -92,7 +94,8 @@ class PortablePlatform implements Platform {
             throw new IOException("no interface of this host has the data-path address " + address
                     + ": run 'ip address' to list the available addresses");
         }
-        return networkInterface.getMTU();
+        int mtu = networkInterface.getMTU();
+        return mtu > 0 ? mtu : ETHERNET_MTU; // Windows reports -1 for its loopback interface.
     }
 
     @Override

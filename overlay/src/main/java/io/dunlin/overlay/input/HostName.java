@@ -1,11 +1,7 @@
 package io.dunlin.overlay.input;
 
 import io.dunlin.lb.LegalName;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.dunlin.vxlan.host.SystemName;
 import java.security.SecureRandom;
 
 /** Derives node names from the host name. */
@@ -15,14 +11,8 @@ public final class HostName {
 
     private HostName() {}
 
-    /** Reads the host name from the kernel (proc_sys_kernel(5)), which avoids a DNS lookup. */
     public static String ofThisHost() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname"), StandardCharsets.UTF_8)
-                    .strip();
-        } catch (IOException e) {
-            return InetAddress.getLoopbackAddress().getHostName();
-        }
+        return SystemName.read().orElse("localhost");
     }
 
     public static String toNodeName(String host) {

@@ -10,6 +10,7 @@ import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.host.JdkModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
      * @param resources takes ownership of what the cluster opens
      */
     static Cluster of(JoinSettings settings, Progress progress, Resources resources) throws IOException {
+        JdkModule.NET.require("an overlay");
         boolean isSwarm = settings.token().isPresent();
         if (settings.state().isPresent()) {
             Path state = settings.state().get();

@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +148,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.cluster..",
                                 "io.dunlin.ipam..",
+                                "io.dunlin.vxlan.host",
                                 "io.microraft..",
                                 "org.bouncycastle..",
                                 "org.slf4j")
@@ -286,6 +288,7 @@ class ArchitectureTest {
                                 "io.dunlin.ipsec..",
                                 "io.dunlin.vxlan.wire..",
                                 "io.dunlin.vxlan.packet..",
+                                "io.dunlin.vxlan.host",
                                 "org.bouncycastle.crypto..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
@@ -345,6 +348,15 @@ class ArchitectureTest {
         public String getDescription() {
             return "packages other than the APIs of node and swarm";
         }
+    }
+
+    @Test
+    void privateFilesAreCreatedInOnePlace() {
+        noClasses()
+                .that(not(resideInAPackage("io.dunlin.vxlan.host")))
+                .should()
+                .callMethod(PosixFilePermissions.class, "asFileAttribute", Set.class)
+                .check(CLASSES);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dunlin.engine.system;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.Json;
+import io.dunlin.vxlan.host.SystemName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class Platform {
         String architecture = System.getProperty("os.arch");
         Matcher memory = MEMORY.matcher(readIfPresent("/proc/meminfo"));
         ObjectNode info = Json.object()
-                .put("Name", readIfPresent("/proc/sys/kernel/hostname").strip())
+                .put("Name", SystemName.read().orElse(""))
                 .put("ServerVersion", dunlinVersion())
                 .put("OperatingSystem", System.getProperty("os.name"))
                 .put("KernelVersion", System.getProperty("os.version"))

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the node's name
  * @param dataPath the address and port on which the data path listens
+ * @param socket the socket implementation, with the reason for any fallback, or null up to release 0.4.0
+ * @param cipher the AES-GCM engine, or null if the node has not needed one
  * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip or is
  *     outbound-only
  * @param reachability whether other nodes can dial this one, or null if the node does not use gossip
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 public record StatusReply(
         String node,
         String dataPath,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String socket,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cipher,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReachabilityReply reachability,
         List<Peer> peers,
@@ -187,6 +191,8 @@ public record StatusReply(
         return new StatusReply(
                 node.name(),
                 node.paths().localAddress() + " port " + node.dataPathPort(),
+                node.socketKind(),
+                node.cipherEngine().orElse(null),
                 node.gossipAddress()
                         .filter(_ -> reachability.state() != Reachability.State.OUTBOUND_ONLY)
                         .map(Object::toString)

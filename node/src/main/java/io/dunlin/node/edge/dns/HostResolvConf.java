@@ -8,6 +8,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
@@ -107,7 +108,11 @@ final class HostResolvConf {
         try (var in = Files.newInputStream(file)) {
             text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            LOG.warn("node {}: cannot read {}; keeping its previous contents", node, file, e);
+            if (e instanceof NoSuchFileException && previous.isEmpty()) {
+                LOG.debug("node {}: this host has no {}", node, file); // This is normal on Windows and in minimal images.
+            } else {
+                LOG.warn("node {}: cannot read {}; keeping its previous contents", node, file, e);
+            }
         }
         UpstreamConfig upstream = ResolvConf.upstream(
                 text,

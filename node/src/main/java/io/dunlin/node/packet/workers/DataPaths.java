@@ -101,9 +101,9 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
         NodeConfig config = env.config();
         Platform platform = env.platform();
         IpAddress address = env.dataPath();
-        int workers = config.workers() == 0 ? platform.workers() : config.workers();
         var sockets = new ArrayDeque<UdpBatchSocket>(ports.<List<? extends UdpBatchSocket>>bind(
-                each -> platform.openSockets(address, each, workers, config.offloads())));
+                each -> openSockets(platform, config, address, each)));
+        int workers = sockets.size();
         int port = sockets.getFirst().localAddress().getPort();
         var started = new ArrayList<DataPath>(workers);
         var pathTable = new PathTable(StandInAddress.of(config.name()).low());
@@ -150,6 +150,22 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
             LOG.info("node {}: falling back to slower sockets: {}", config.name(), paths.socketKind());
         }
         return paths;
+    }
+
+    /** Falls back to one worker unless their number is configured, because gVisor cannot share a port that is already bound. */
+    private static List<? extends UdpBatchSocket> openSockets(Platform platform, NodeConfig config, IpAddress address, int port)
+            throws IOException {
+        int workers = config.workers() == 0 ? platform.workers() : config.workers();
+        try {
+            return platform.openSockets(address, port, workers, config.offloads());
+        } catch (IOException e) {
+            if (config.workers() != 0 || workers == 1) {
+                throw e;
+            }
+            List<? extends UdpBatchSocket> single = platform.openSockets(address, port, 1, config.offloads());
+            LOG.info("node {}: falling back from {} workers to one: {}", config.name(), workers, e.getMessage());
+            return single;
+        }
     }
 
     public List<DataPath> all() {

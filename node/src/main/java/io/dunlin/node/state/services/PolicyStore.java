@@ -6,11 +6,11 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.state.services.PolicyFile.Network;
+import io.dunlin.vxlan.host.PrivateFiles;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -185,8 +185,7 @@ public final class PolicyStore {
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            PrivateFiles.createDirectories(directory);
         }
         new PrivateFile(file, MAX_FILE_BYTES).write(content);
     }

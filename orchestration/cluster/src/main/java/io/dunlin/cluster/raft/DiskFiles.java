@@ -1,37 +1,27 @@
 package io.dunlin.cluster.raft;
 
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Stores a manager's files in a dedicated directory. The files have owner-only permissions, because they include
  * private keys. After {@link #close()}, every write fails.
  */
 public final class DiskFiles implements ManagerFiles, AutoCloseable {
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
-    /**
-     * The maximum size of one write. The JDK copies each write into a direct buffer of the same size, which it then
-     * caches for the thread.
-     */
-    private static final int SLICE_BYTES = 256 << 10;
+    /** The size up to which a file is compared with its replacement. */
+    private static final int SMALL_BYTES = 256 << 10;
 
     private final Path directory;
     private final Map<String, FileChannel> open = new HashMap<>(); // guarded by this
@@ -44,8 +34,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
      */
     public DiskFiles(Path directory) throws IOException {
         this.directory = directory;
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        PrivateFiles.createDirectories(directory);
     }
 
     @Override
@@ -85,7 +74,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         requireOpen();
         if (hasContent(name, content)) {
             // Sync the directory anyway: an earlier call may have renamed the file and then failed before syncing.
-            forceDirectory();
+            PrivateFiles.syncDirectory(directory);
         } else {
             replace(name, List.of(content).iterator());
         }
@@ -93,7 +82,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
 
     private boolean hasContent(String name, byte[] content) {
         try {
-            return content.length <= SLICE_BYTES
+            return content.length <= SMALL_BYTES
                     && size(name) == content.length
                     && Arrays.equals(read(name).orElse(null), content);
         } catch (IOException e) {
@@ -105,36 +94,18 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     public synchronized void replace(String name, Iterator<byte[]> parts) throws IOException {
         requireOpen();
         close(name);
-        Path next = directory.resolve(name + ".new");
-        Files.deleteIfExists(next); // A crash may have left this file behind.
-        try (var file =
-                FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY)) {
-            while (parts.hasNext()) {
-                write(file, parts.next());
-            }
-            file.force(true);
-        } catch (IOException e) {
-            try {
-                // Delete the partial file, which would otherwise use up the remaining disk space.
-                Files.deleteIfExists(next);
-            } catch (IOException second) {
-                e.addSuppressed(second);
-            }
-            throw e;
-        }
-        Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        forceDirectory();
+        PrivateFiles.replace(directory.resolve(name), parts);
     }
 
     @Override
     public synchronized void append(String name, byte[] bytes) throws IOException {
         FileChannel file = channel(name);
-        write(file.position(file.size()), bytes);
+        PrivateFiles.write(file.position(file.size()), bytes);
     }
 
     @Override
     public synchronized void overwrite(String name, byte[] content) throws IOException {
-        write(channel(name).position(0), content);
+        PrivateFiles.write(channel(name).position(0), content);
     }
 
     @Override
@@ -151,11 +122,10 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         FileChannel file = open.get(name);
         if (file == null) {
             boolean isNew = !Files.exists(directory.resolve(name));
-            file = FileChannel.open(
-                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWNER_ONLY);
+            file = PrivateFiles.open(directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             open.put(name, file);
             if (isNew) {
-                forceDirectory();
+                PrivateFiles.syncDirectory(directory);
             }
         }
         return file;
@@ -166,7 +136,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         requireOpen();
         close(name);
         if (Files.deleteIfExists(directory.resolve(name))) {
-            forceDirectory();
+            PrivateFiles.syncDirectory(directory);
         }
     }
 
@@ -176,25 +146,11 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         }
     }
 
-    private static void write(FileChannel file, byte[] bytes) throws IOException {
-        int written = 0;
-        while (written < bytes.length) {
-            written += file.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE_BYTES, bytes.length - written)));
-        }
-    }
-
     @Override
     public synchronized void force(String name) throws IOException {
         FileChannel file = open.get(name);
         if (file != null) {
             file.force(false);
-        }
-    }
-
-    /** Calls fsync(2) on the directory, so that file creations, renames and deletions are durable. */
-    private void forceDirectory() throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

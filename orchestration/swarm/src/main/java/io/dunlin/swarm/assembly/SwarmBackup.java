@@ -1,14 +1,9 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Backup;
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /** A snapshot of a swarm's state, including the key of its certificate authority. */
 public final class SwarmBackup {
@@ -28,20 +23,7 @@ public final class SwarmBackup {
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     public void write(Path file) throws IOException {
-        var rest = ByteBuffer.wrap(content.toBytes());
-        var own = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        try (var out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), own)) {
-            try {
-                while (rest.hasRemaining()) {
-                    out.write(rest);
-                }
-                out.force(true);
-            } catch (IOException e) {
-                // The disk may be full. Delete the partial backup, which could be mistaken for a complete one.
-                Files.delete(file);
-                throw e;
-            }
-        }
+        PrivateFiles.create(file, content.toBytes());
     }
 
     Backup content() {

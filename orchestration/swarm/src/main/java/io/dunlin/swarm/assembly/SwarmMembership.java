@@ -25,6 +25,7 @@ import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.service.stored.TaskCodec;
+import io.dunlin.vxlan.host.JdkModule;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -111,6 +112,8 @@ public final class SwarmMembership implements Closeable {
     }
 
     SwarmMembership(Settings settings, Opener opener) throws IOException {
+        JdkModule.ELLIPTIC_CURVES.require("a swarm");
+        JdkModule.LOGGING.require("a swarm");
         this.settings = settings;
         Host system = SystemHost.get();
         this.host = system.tunnels(new LinkTunnels(LinkSetup.of(settings.links()), system));

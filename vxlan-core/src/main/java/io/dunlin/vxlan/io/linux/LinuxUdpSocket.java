@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * An underlay socket that uses recvmmsg(2) and sendmmsg(2). One kernel socket receives on the data-path port. Several
@@ -44,6 +45,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final SendingSockets sending;
     private final PortSpread.Tally tally;
     private final boolean useGro;
+    private final boolean forbidsFragments;
     private final MessageArray incoming;
     private final DatagramSender sender;
     private int receiving;
@@ -67,6 +69,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         this.localAddress = localAddress;
         this.family = family;
         this.useGro = useGro;
+        this.forbidsFragments = UdpDescriptors.forbidFragments(state, receiving, family);
         this.incoming = new MessageArray(family, 0, MessageArray.CAPACITY);
         this.sender = new DatagramSender(family, localAddress.getPort(), useGso);
 
@@ -181,18 +184,22 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Returns the implementation name, including any offloads that the kernel lacks, such as {@code "linux (sendmmsg;
+     * Returns the implementation name, including any options that the kernel lacks, such as {@code "linux (sendmmsg;
      * no UDP_SEGMENT)"}.
      */
     @Override
     public String kind() {
-        if (useGro && sender.isSegmenting()) {
-            return "linux (UDP_SEGMENT, UDP_GRO)";
+        var missing = new StringJoiner(", ", "linux (sendmmsg; ", ")").setEmptyValue("linux (UDP_SEGMENT, UDP_GRO)");
+        if (!sender.isSegmenting()) {
+            missing.add("no UDP_SEGMENT");
         }
-        String segmenting = sender.isSegmenting() ? "" : " no UDP_SEGMENT";
-        String gro = useGro ? "" : " no UDP_GRO";
-        String comma = segmenting.isEmpty() || gro.isEmpty() ? "" : ",";
-        return "linux (sendmmsg;" + segmenting + comma + gro + ")";
+        if (!useGro) {
+            missing.add("no UDP_GRO");
+        }
+        if (!forbidsFragments) {
+            missing.add("no IP_MTU_DISCOVER");
+        }
+        return missing.toString();
     }
 
     @Override

@@ -84,12 +84,21 @@ final class UdpDescriptors {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_GRO, 1) == 0;
     }
 
-    /**
-     * Returns whether the kernel supports UDP_SEGMENT. No segment size is set here, because each message specifies its
-     * own.
-     */
+    /** Returns whether the kernel supports UDP_SEGMENT. The option is read, because gVisor accepts setting it, but lacks it. */
     static boolean supportsGso(CallState state, int socket) {
-        return setsockopt(state, socket, IPPROTO_UDP, UDP_SEGMENT, 0) == 0;
+        return getsockopt(state, socket, IPPROTO_UDP, UDP_SEGMENT) >= 0;
+    }
+
+    /**
+     * Sets DF, so that datagrams are not fragmented and then lost silently (RFC 7348 section 4.3). Instead, a router
+     * reports the first oversized datagram, and the kernel rejects later ones with EMSGSIZE.
+     *
+     * @return false if the kernel lacks the option, as gVisor may
+     */
+    static boolean forbidFragments(CallState state, int socket, int family) {
+        return family == AF_INET
+                ? setsockopt(state, socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO) == 0
+                : setsockopt(state, socket, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_DO) == 0;
     }
 
     /** Sets the TTL or hop limit of the datagrams that the socket sends, and returns whether that succeeded. */
@@ -156,14 +165,11 @@ final class UdpDescriptors {
         int family = Sockaddr.family(address);
         int socket = check(socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_UDP), "socket", text);
         try (var arena = Arena.ofConfined()) {
-            // Set DF, so that datagrams are not fragmented and then lost silently (RFC 7348 section 4.3). Instead, a
-            // router reports the first oversized datagram, and the kernel rejects later ones with EMSGSIZE.
+            var _ = forbidFragments(state, socket, family); // LinuxUdpSocket.kind() reports a failure.
             if (family == AF_INET) {
-                set(state, socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO, text);
                 set(state, socket, IPPROTO_IP, IP_TTL, OUTER_TTL, text);
             } else {
                 set(state, socket, IPPROTO_IPV6, IPV6_V6ONLY, 1, text);
-                set(state, socket, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_DO, text);
                 set(state, socket, IPPROTO_IPV6, IPV6_UNICAST_HOPS, OUTER_TTL, text);
             }
             if (reusePort) {

@@ -2,6 +2,7 @@ package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.vxlan.host.SystemName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.regex.Pattern;
 
 /** Describes this host in Docker's terms, for placement and templates. */
 public final class HostDescription {
-    private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
     private static final Path MEMINFO = Path.of("/proc/meminfo");
     private static final Pattern TOTAL = Pattern.compile("MemTotal:\\s+(\\d+) kB");
     private static final int MILLI = 1000;
@@ -23,13 +23,7 @@ public final class HostDescription {
 
     /** Returns the host's name without a DNS lookup, or an empty string if it is unknown. */
     public static String hostname() {
-        try {
-            return Files.readString(HOSTNAME).strip();
-        } catch (IOException _) {
-            // This is not Linux. Windows and most shells provide the name in the environment.
-            return Objects.requireNonNullElse(
-                    System.getenv("COMPUTERNAME"), Objects.requireNonNullElse(System.getenv("HOSTNAME"), ""));
-        }
+        return SystemName.read().orElse("");
     }
 
     static NodeDescription of(String hostname, SortedMap<String, String> engineLabels) {
