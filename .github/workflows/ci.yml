@@ -39,3 +39,27 @@ jobs:
           jdk=$(tools/fetch-jdk 25 /opt/dunlin-jdk)
           echo "JAVA25_HOME=$jdk" >>"$GITHUB_ENV"
       - run: .ci/run
+
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.longpaths true
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: mvn --batch-mode package -DskipTests
+      - run: testing/platforms/run native
+      - name: Run the fast tests, without the static checks of the job ci
+        run: env -u CI mvn --batch-mode --fail-at-end verify
