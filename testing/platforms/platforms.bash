@@ -1,5 +1,5 @@
 # For each platform, check_NAME runs its checks, without a network. fetch_NAME, if there is one, first downloads what they need.
-# shellcheck disable=SC2154 # `run` sets these variables.
+# shellcheck disable=SC2153,SC2154 # `run` sets these variables.
 
 debian() { # SUITE DIRECTORY PACKAGE...
     [ -e "$cache/$2/versions" ] || DEBIAN_SUITE=$1 "$home/tools/fetch-unstable" "$cache/$2" "${@:3}"
@@ -117,7 +117,7 @@ check_wine() {
     export WINEPREFIX=$PWD/wine WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe='
     mkdir wine
     /usr/lib/wine/wineserver64 -p
-    /usr/lib/wine/wine64 winecfg -v win10 >winecfg 2>&1 </dev/null || { cat winecfg && exit 1; }
+    /usr/lib/wine/wine64 winecfg -v win10 >boot 2>&1 </dev/null || { cat boot && exit 1; }
     ln -sfn "$PWD" wine/dosdevices/d: # On this drive, /proc and /etc do not exist.
     local java=(/usr/lib/wine/wine64 "$cache/windows-jdk/Library/lib/jvm/bin/java.exe" -XX:-PrintWarnings)
     library 'store call' "${java[@]}" "$NATIVE"
