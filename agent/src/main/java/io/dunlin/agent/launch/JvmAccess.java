@@ -71,7 +71,8 @@ final class JvmAccess {
         Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // The JDK fills the slot on first use.
         Runnable[] slots;
         try {
-            slots = (Runnable[]) javaBase.field(javaBase.type("java.lang.Shutdown"), "hooks", Runnable[].class).get(null);
+            slots = (Runnable[]) javaBase.field(javaBase.type("java.lang.Shutdown"), "hooks", Runnable[].class)
+                    .get(null);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("the JDK's shutdown hooks are not accessible", e);
         }

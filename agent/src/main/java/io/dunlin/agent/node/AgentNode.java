@@ -21,6 +21,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
+import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -28,16 +29,14 @@ import io.dunlin.node.state.peers.OpenGossip;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
-import io.dunlin.overlay.input.JoinTokenText;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
-import io.dunlin.overlay.seeds.HostRoutes;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.Secret;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -94,7 +93,7 @@ public final class AgentNode {
         }
         Console.demote("no seed has responded yet");
         Console.demote(" has no key: ");
-        Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options));
+        Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options, name()));
         if (file.isPresent()) {
             resources.add(file.get().plan().associations()::wipe);
         }
@@ -116,9 +115,10 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay = new EndpointOverlay(parts.network(), parts.endpoint(), firewall, started::ignorePort);
+        var overlay =
+                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
         started.own(overlay::close);
-        openControl(started, parts, wanted);
+        openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);
         summary = summarize(parts);
         return overlay;
@@ -130,8 +130,8 @@ public final class AgentNode {
                 plan.map(each -> each.node().name()).orElse(endpointName),
                 options.join(),
                 options.address(),
-                options.keyFile().map(path -> () -> KeyFile.read(path, DefaultListener.PLAIN)),
-                options.tokenFile().map(path -> () -> JoinTokenText.readValid(path, DefaultListener.PLAIN)),
+                options.keyFile().map(path -> Secret.keyFile(path, DefaultListener.PLAIN)),
+                options.tokenFile().map(path -> Secret.tokenFile(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
                 options.tuning(),
@@ -139,6 +139,8 @@ public final class AgentNode {
                         options.config().orElseThrow(),
                         each.location(),
                         new NodeSetup(each.node(), each.options()),
+                        Optional.ofNullable(each.settings().get("gossip.keyFile"))
+                                .map(options.config().orElseThrow()::resolveSibling),
                         options.host().isPrivate(),
                         !each.associations().equals(SecurityAssociations.NONE))),
                 false,
@@ -156,7 +158,7 @@ public final class AgentNode {
                 EndpointOptions.DEFAULT.labels(labels).labels(),
                 options.access().policy(),
                 options.name().isPresent()
-                        || file.isPresent()
+                        || (file.isPresent() && !spec.name().equals(name()))
                         || options.state().isPresent()));
     }
 
@@ -217,15 +219,11 @@ public final class AgentNode {
     }
 
     private static void warnOfHiddenRoutes(NetworkSpec network) throws IOException {
-        for (Map.Entry<Cidr, String> route : HostRoutes.list().entrySet()) {
-            for (Cidr subnet : network.subnets()) {
-                // A daemon on this host may have a TUN device in the same network, which hides nothing.
-                if (subnet.overlaps(route.getKey()) && !route.getValue().startsWith("dunlin")) {
-                    Console.warn("subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on "
-                            + route.getValue()
-                            + ", so this JVM cannot reach those hosts: create the network with another subnet");
-                }
-            }
+        Map<Cidr, String> routes = HostRoutes.list();
+        for (Cidr subnet : network.subnets()) {
+            HostRoutes.overlap(subnet, routes)
+                    .ifPresent(overlap -> Console.warn(overlap
+                            + ", so this JVM cannot reach those hosts: create the network with another subnet"));
         }
     }
 
@@ -244,7 +242,8 @@ public final class AgentNode {
         }
     }
 
-    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted) throws IOException {
+    private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay)
+            throws IOException {
         FileReload reload = Objects.requireNonNull(networks);
         NodePlan plan = reload.rules().plan();
         Optional<ControlSocket> control = new AgentControl(
@@ -257,6 +256,7 @@ public final class AgentNode {
                                 .map(parts.endpoint().spec()::service)
                                 .orElse(parts.endpoint().spec()),
                         wanted.labels(),
+                        overlay::translate,
                         modules)
                 .open(plan);
         if (control.isEmpty()) {

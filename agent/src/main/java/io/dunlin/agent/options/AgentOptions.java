@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.gossip.GossipConfig;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param access the access rules of that service, and the labels of the endpoint
+ * @param names the further host names that belong to the overlay
  * @param isEncrypted whether the network must be encrypted, as it must for a private JVM
  * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
@@ -48,6 +50,7 @@ public record AgentOptions(
         List<String> join,
         Optional<String> service,
         AccessOptions access,
+        NamePolicy names,
         boolean isEncrypted,
         boolean hasMulticast,
         Optional<Path> keyFile,
@@ -78,6 +81,7 @@ public record AgentOptions(
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 AccessOptions.parse(values),
+                NameOptions.parse(values),
                 values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
                 values.isTrue(Option.MULTICAST),
                 values.one(Option.KEY_FILE, AgentOptions::secretFile),
@@ -99,7 +103,15 @@ public record AgentOptions(
     private void checkCombination(OptionValues values) {
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
-            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.ADVERTISE, Option.DATA_PATH_PORT, Option.SUBNET);
+            reject(
+                    values,
+                    Option.CONFIG,
+                    advice,
+                    Option.KEY_FILE,
+                    Option.ADDRESS,
+                    Option.ADVERTISE,
+                    Option.DATA_PATH_PORT,
+                    Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }

@@ -84,6 +84,28 @@ class AgentOptionsTest {
     }
 
     @Test
+    void theDeclaredNamesIncludeTheOwnService() {
+        AgentOptions options = AgentOptions.parse(
+                "service=Api,kubernetes-domain=Shop.svc.cluster.local.",
+                Map.of("DUNLIN_OVERLAY_NAME", "Web, kafka", "DUNLIN_KUBERNETES", "unrelated"));
+
+        assertThat(options.names().domain()).contains("shop.svc.cluster.local");
+        assertThat(options.names().declared()).containsExactlyInAnyOrder("api", "web", "kafka");
+    }
+
+    @Test
+    void aNameOrDomainThatWouldProtectTooLittleIsRefused() {
+        for (String wrong : List.of("shop", "svc.cluster.local", "$(NAMESPACE).svc.cluster.local")) {
+            assertThatThrownBy(() -> AgentOptions.parse("kubernetes-domain=" + wrong, Map.of()))
+                    .hasMessageContaining("expected NAMESPACE.svc.CLUSTER_DOMAIN");
+        }
+        assertThatThrownBy(() -> AgentOptions.parse("overlay-name=web.shop", Map.of()))
+                .hasMessageContaining("without dots");
+        assertThatThrownBy(() -> AgentOptions.parse("", Map.of("DUNLIN_OVERLAY_NAMES", "web")))
+                .hasMessageContaining("did you mean DUNLIN_OVERLAY_NAME?");
+    }
+
+    @Test
     void rulesAndLabelsAreRepeatable() {
         AgentOptions flag = AgentOptions.parse(
                 "service=db,allow-from=api:5432,allow-from=label=team=ops,allow-mode=audit,label=tier=data,label=canary,multicast",
@@ -222,5 +244,33 @@ class AgentOptionsTest {
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("-secret")
                 .hasMessageNotContaining("secretsecret");
+    }
+
+    @Test
+    void theStatusPortIsOnAllAddressesUnlessOneIsGiven() {
+        assertThat(AgentOptions.parse("status-port=9464", Map.of()).statusPort())
+                .contains(new HostPort("0.0.0.0", 9464));
+        assertThat(AgentOptions.parse("status-port=127.0.0.1:81", Map.of()).statusPort())
+                .contains(new HostPort("127.0.0.1", 81));
+        for (String flag : List.of(
+                "status-port=0", "status-port=web:80", "data-path-port=65536", "data-path-port=4790,token-file=t")) {
+            assertThatThrownBy(() -> AgentOptions.parse(flag, Map.of()))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageContaining("-port");
+        }
+    }
+
+    @Test
+    void theVariablesThatKubernetesSetsForServicesAreNoOptions() {
+        var links = Map.of(
+                "DUNLIN_PORT",
+                "tcp://10.0.0.5:7946",
+                "DUNLIN_SERVICE_PORT",
+                "7946",
+                "DUNLIN_STATUS_PORT",
+                "tcp://10.0.0.6:9464",
+                "DUNLIN_STATUS_SERVICE_PORT",
+                "9464");
+        assertThat(AgentOptions.parse("", links).statusPort()).isEmpty();
     }
 }

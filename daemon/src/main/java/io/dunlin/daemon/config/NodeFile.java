@@ -1,6 +1,5 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.EndpointSpec;
@@ -39,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses a node's YAML configuration file into a {@link NodePlan}. */
 public final class NodeFile {
+    /** This repeats {@code DockerPlugin.RUN}, because the agent reads these files without that class. */
+    private static final Path DOCKER_RUN = Path.of("/run");
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
@@ -71,7 +73,12 @@ public final class NodeFile {
      * @param interfaces returns the address of an interface that the file names as the data-path address
      */
     public static NodePlan read(Path path, Function<String, IpAddress> interfaces) {
-        return parse(path.toString(), text(path), interfaces);
+        return parse(path.toString(), text(path), interfaces, Optional.empty());
+    }
+
+    /** Like {@link #read(Path)}, for a file that replicas can share, because it may omit the name of the node. */
+    public static NodePlan readShared(Path path, String defaultName) {
+        return parse(path.toString(), text(path), InterfaceAddress::require, Optional.of(defaultName));
     }
 
     /**
@@ -92,11 +99,12 @@ public final class NodeFile {
 
     /** Parses and validates the text of a configuration file, as {@link #read} does. */
     public static NodePlan parse(String file, String text) {
-        return parse(file, text, InterfaceAddress::require);
+        return parse(file, text, InterfaceAddress::require, Optional.empty());
     }
 
-    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces) {
-        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text));
+    private static NodePlan parse(
+            String file, String text, Function<String, IpAddress> interfaces, Optional<String> defaultName) {
+        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text), defaultName);
         PlanCheck.checkFile(plan);
         return plan;
     }
@@ -132,7 +140,7 @@ public final class NodeFile {
         return PlainText.decode(bytes, line -> path + ":" + line + ": ").toString();
     }
 
-    private NodePlan node(YamlNode.Mapping document) {
+    private NodePlan node(YamlNode.Mapping document, Optional<String> defaultName) {
         var top = new MappingReader(
                 file,
                 "",
@@ -154,7 +162,8 @@ public final class NodeFile {
                 "liveRestore",
                 "associations",
                 "networks");
-        String name = top.name("node", "node", "host1");
+        String name =
+                defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
         var path = top.mapping(
                 "dataPath",
                 "{address: 192.168.39.1}",
@@ -186,7 +195,8 @@ public final class NodeFile {
         // A default port that the file spells out was chosen by the user, like any other port.
         boolean isFixed = path.has("port") && port == NodeConfig.VXLAN_PORT
                 || gossip != null && GossipReader.namesDefaultPort(top);
-        var options = PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised);
+        var options = GossipReader.apply(
+                top, PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised));
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);
@@ -306,7 +316,7 @@ public final class NodeFile {
         boolean isEnabled = asBoolean(text)
                 .orElseThrow(() -> new IllegalArgumentException("\"" + text
                         + "\": expected true, false, or the directory that contains docker.sock, such as /run"));
-        return isEnabled ? Optional.of(DockerPlugin.RUN) : Optional.empty();
+        return isEnabled ? Optional.of(DOCKER_RUN) : Optional.empty();
     }
 
     private DesiredNetwork network(MappingReader from) {

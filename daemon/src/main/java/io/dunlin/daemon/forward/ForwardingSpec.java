@@ -5,6 +5,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -73,10 +74,9 @@ public record ForwardingSpec(
                     endpoint.socketHost().budget(),
                     errors);
         } catch (IOException e) {
-            String hint =
-                    e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
-                            ? ": choose another port, or 0 for any free port"
-                            : "";
+            String hint = e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)
+                    ? ": choose another port, or 0 for any free port"
+                    : "";
             throw new BadInput((listen == null ? "" : "listen address \"" + listen + "\": ") + OneLine.of(e) + hint, e);
         }
     }

@@ -55,6 +55,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
 import io.dunlin.daemon.api.request.TokenRequests.CreateToken;
 import io.dunlin.daemon.api.request.TokenRequests.ListTokens;
@@ -100,6 +101,7 @@ public final class Routes {
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
                     Route.of(RequireVerified.class, _ -> swarm.requireVerified())
                             .rejectingConflicts(),
+                    Route.of(SetHeartbeat.class, swarm::setHeartbeat).rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),
                     Route.of(RestoreSwarm.class, swarm::restore)));
             // Placeholder routes that return an error explaining why the swarm is unavailable. A running swarm node

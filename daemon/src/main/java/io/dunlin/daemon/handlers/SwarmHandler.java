@@ -10,6 +10,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.SetHeartbeat;
 import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.daemon.swarm.EngineApiStatus;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * backups. The Engine API changes the membership through this class too.
  */
 public record SwarmHandler(SwarmHost host) {
+    /** Short, because each step of a rolling update in a nearly full subnet waits for the addresses of the old tasks. */
+    private static final Duration QUARANTINE = Duration.ofSeconds(10);
+
     SwarmReply status() {
         return reply(null);
     }
@@ -54,7 +58,7 @@ public record SwarmHandler(SwarmHost host) {
                     : PoolRanges.of(request.pools(), request.maskLength());
             host.init(
                     resolve(request.addresses()),
-                    pools,
+                    pools.quarantine(QUARANTINE),
                     Objects.requireNonNullElse(request.addresses().dataPathPort(), NodeConfig.VXLAN_PORT));
         }
         return reply(host.credentials().joinToken(SwarmRole.WORKER));
@@ -124,6 +128,12 @@ public record SwarmHandler(SwarmHost host) {
 
     SwarmReply requireVerified() throws IOException {
         host.runningSwarm().get().orElseThrow(this::unavailable).swarm().requireVerified();
+        return status();
+    }
+
+    SwarmReply setHeartbeat(SetHeartbeat request) throws IOException {
+        Duration period = Duration.ofMillis(request.periodMillis());
+        host.runningSwarm().get().orElseThrow(this::unavailable).swarm().setDispatcherHeartbeat(period);
         return status();
     }
 

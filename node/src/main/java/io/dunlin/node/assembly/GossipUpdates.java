@@ -16,7 +16,9 @@ import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.KnownServices;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Applies what other nodes announce, each batch as one change. Thread-safe. */
@@ -69,6 +71,15 @@ record GossipUpdates(
             return groups;
         }
         return table.equals(ServiceRecord.TABLE) ? services : peers;
+    }
+
+    /** Ends the grace periods of failed nodes that have expired, and returns the time until the next one does. */
+    Optional<Duration> expireGracePeriods() {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                return shutdown.isClosed() ? Optional.empty() : services.expireGracePeriods();
+            }
+        }
     }
 
     /** Applies the allocations of a swarm's managers. */

@@ -7,8 +7,11 @@ import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A node's interface to the swarm managers. In a swarm, the managers make cluster-wide decisions such as address
@@ -70,6 +73,14 @@ public interface Managers {
     default List<InetSocketAddress> managerAddresses() {
         return List.of();
     }
+
+    /** Returns how long connections to a failed node are kept, if the swarm has set that. Does not block. */
+    default Optional<Duration> gracePeriod() {
+        return Optional.empty();
+    }
+
+    /** Receives the source of the other members' gossip addresses, each of which leads to the managers. */
+    default void onMembers(Supplier<List<InetSocketAddress>> members) {}
 
     /** Receives the server to which the managers' port hands over link connections, once gossip has started. */
     default void onLinkServer(LinkServer server) {}

@@ -12,6 +12,7 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.LostPeers;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -27,6 +28,7 @@ public record NodeLostPeersAdapter(
         NodeLock lock,
         NodeMembership membership,
         @GuardedBy("lock") GossipedPeers peers,
+        @GuardedBy("lock") KnownServices services,
         NodeNetworks networks,
         NodeSockets sockets,
         NodeTraversal traversal)
@@ -93,6 +95,22 @@ public record NodeLostPeersAdapter(
                     env.name(),
                     count,
                     addresses);
+        }
+    }
+
+    @Override
+    public boolean keepsFlows(String owner, EndpointRecord endpoint) {
+        synchronized (lock) {
+            return services.keepsFlows(owner, endpoint);
+        }
+    }
+
+    @Override
+    public void resetFlows(String owner, EndpointRecord endpoint) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                services.endGracePeriod(owner, endpoint);
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -136,15 +137,13 @@ final class TcpRelay implements EventLoop.Handler {
             end();
             return;
         }
-        boolean isConnectionRefused = reason instanceof ConnectException;
-        boolean isTimeout =
-                isConnectionRefused && String.valueOf(reason.getMessage()).contains("timed out");
-        if (isConnectionRefused && !isTimeout) {
+        boolean isRefusalOrTimeout = reason instanceof ConnectException;
+        if (isRefusalOrTimeout && SocketError.ECONNREFUSED.isCauseOf(reason)) {
             host.withTcp(_ -> {
                 pending.refuse();
                 return true;
             });
-        } else if (!isTimeout) {
+        } else if (!isRefusalOrTimeout) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.TCP, pending.sequence()));
         }
         end();

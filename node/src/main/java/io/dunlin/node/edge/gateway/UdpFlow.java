@@ -8,6 +8,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.SocketAddress;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
@@ -122,10 +123,27 @@ final class UdpFlow implements EventLoop.Handler {
 
     private void send(byte[] data) throws IOException {
         lastUsed = sockets.now();
+        if (data.length == 0) {
+            sendEmpty();
+            return;
+        }
         try {
             var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
             sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
+        }
+    }
+
+    /** A connected channel sends nothing for an empty buffer. It keeps its port while it is disconnected. */
+    private void sendEmpty() throws IOException {
+        ready(); // Connecting discards the datagrams that have arrived, including those of other senders.
+        SocketAddress target = channel.getRemoteAddress();
+        try {
+            var _ = channel.disconnect().send(ByteBuffer.allocate(0), target);
+            var _ = channel.connect(target);
+        } catch (IOException e) {
+            end();
+            throw e;
         }
     }
 

@@ -26,6 +26,7 @@ import io.dunlin.node.packet.transit.LinkInbox;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
@@ -35,6 +36,8 @@ import io.dunlin.vxlan.io.linux.UnusedPages;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -239,6 +242,16 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     /** Delivers an IGMP or MLD query to an endpoint. Does not block. */
     public void deliver(GroupMember member, byte[] query) {
         worker.post(() -> Objects.requireNonNull(multicast).deliver(member, query));
+    }
+
+    /** Delivers an IP packet of this node's own to a local endpoint, by the way of a DNS response. Does not block. */
+    void inject(int vni, byte[] packet) {
+        postDnsResponse(new GatewayDns.DeferredResponse(vni, IpHeader.destination(Memory.of(packet), 0), batch -> {
+            batch.memory().put(batch.nextStart(), packet);
+            int index = batch.append(packet.length);
+            IpCheck.check(batch, index);
+            return index;
+        }));
     }
 
     /** Sends data-path probes to other nodes. Does not block. */

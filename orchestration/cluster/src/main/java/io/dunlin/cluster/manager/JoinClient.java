@@ -10,6 +10,7 @@ import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.cluster.state.ClusterState;
@@ -60,7 +61,7 @@ public final class JoinClient {
         try (Link link = connect(token, member, host)) {
             return request(link, RpcMethod.JOIN_TEMPORARY, token, name, keys);
         } catch (RejectedException e) {
-            throw e.isUnknownRequest()
+            throw e.code() == RejectionCode.UNKNOWN_REQUEST
                     ? new RejectedException("this swarm does not support temporary nodes yet: upgrade its managers")
                     : e;
         }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -273,6 +274,11 @@ public final class Membership implements ClusterMember, Closeable {
             problem = "cannot close the connections to the managers: " + e.getMessage();
             timer.wake(); // The next round clears the problem.
         }
+    }
+
+    @Override
+    public void setDetours(Supplier<List<InetSocketAddress>> members) {
+        worker.setDetours(() -> manager().isPresent() ? List.of() : members.get());
     }
 
     /** Announces the host's new address. */

@@ -5,6 +5,7 @@ import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
@@ -70,10 +71,10 @@ record Proposer(Consensus consensus, AddressBook managers, RpcClient rpc, Host h
                 // A worker treats a rejection as permanent, but fails over to the next manager after any other error.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; use another manager in the meantime")
-                        : new RejectedException(text);
+                        : new RejectedException(RejectionCode.OUTAGE, text);
             }
             if (host.isExpired(deadline)) {
-                throw new RejectedException(describeNoQuorum());
+                throw new RejectedException(RejectionCode.OUTAGE, describeNoQuorum());
             }
             host.pause(RETRY_INTERVAL);
         }

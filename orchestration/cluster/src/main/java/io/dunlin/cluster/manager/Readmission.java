@@ -3,17 +3,19 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.NodeView;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Joins a temporary node again after the managers have dropped it (docs/adr/0063). It sends only ordinary join requests,
  * so the node gains nothing that a restart would not give it.
  *
  * <ol>
- *   <li>The node repeats its join with its token and its current key. The managers' answer tells why it is out.
+ *   <li>The node repeats its join with its current token and key. The managers' answer tells why it is out.
  *   <li>If it has merely departed, it joins with a new key, and thus with a new ID. Any other refusal is final.
  *   <li>Its next view must have the name that it had, because gossip cannot rename a running member.
  * </ol>
@@ -21,7 +23,7 @@ import java.util.Optional;
  * <p>Confined to the worker's polling thread, except for {@link #refusal}.
  */
 final class Readmission {
-    private final JoinToken token;
+    private final Supplier<JoinToken> token;
     private final Host host;
 
     /** The key of the latest request. It is kept until it has departed, so that a lost response adds no second node. */
@@ -32,7 +34,7 @@ final class Readmission {
     private boolean isDue;
     private volatile Optional<String> refusal = Optional.empty();
 
-    Readmission(JoinToken token, String name, KeyPair keys, Host host) {
+    Readmission(Supplier<JoinToken> token, String name, KeyPair keys, Host host) {
         this.token = token;
         this.name = name;
         this.keys = keys;
@@ -41,7 +43,7 @@ final class Readmission {
 
     /** Schedules an attempt if a rejection shows that the node is no longer a member. */
     void onRejected(RejectedException rejection) {
-        isDue |= rejection.isRemoval() || rejection.isUnknownNode();
+        isDue |= rejection.code() == RejectionCode.REMOVED || rejection.code() == RejectionCode.UNKNOWN_NODE;
     }
 
     /**
@@ -53,11 +55,11 @@ final class Readmission {
         while (isDue) {
             try {
                 Credentials granted =
-                        JoinClient.joinAgain(session, token, name, keys).credentials();
+                        JoinClient.joinAgain(session, token.get(), name, keys).credentials();
                 isDue = false;
                 return Optional.of(granted);
             } catch (RejectedException e) {
-                if (!e.isDeparture()) {
+                if (e.code() != RejectionCode.JOIN_OF_DEPARTED_NODE) {
                     refusal = finalCause(e);
                     throw e;
                 }
@@ -68,11 +70,12 @@ final class Readmission {
     }
 
     private static Optional<String> finalCause(RejectedException rejection) {
-        if (rejection.isOutage() || rejection.isUnknownNode()) { // The latter comes from a replica that lags.
+        if (rejection.code() == RejectionCode.OUTAGE
+                || rejection.code() == RejectionCode.UNKNOWN_NODE) { // The latter comes from a replica that lags.
             return Optional.empty();
         }
         return Optional.of(
-                rejection.isJoinOfRemovedNode()
+                rejection.code() == RejectionCode.JOIN_OF_REMOVED_NODE
                         ? "an operator has removed it with \"node rm\""
                         : String.valueOf(rejection.getMessage()));
     }

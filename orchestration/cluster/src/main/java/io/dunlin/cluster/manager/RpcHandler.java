@@ -6,6 +6,7 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
@@ -211,12 +212,14 @@ final class RpcHandler implements RpcServer.Handler {
                 && components.store.read(state -> components.consensus.applied() >= since
                         && state.node(node).isEmpty())) {
             // The managers were restored from a backup taken before this node joined.
-            throw new RejectedException("node " + node + " is no part of this swarm");
+            throw RejectedException.unknownNode(node);
         }
         if (components.store.read(
                 state -> components.clones.isClone(state, node, poll.incarnation(), poll.uptimeNanos()))) {
-            throw new RejectedException("node " + node + ManagerContact.CLONE
-                    + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
+            throw new RejectedException(
+                    RejectionCode.CLONE,
+                    "node " + node + " is running twice, and this process is the clone: it started later"
+                            + ", from a copy of the node's state. Stop it, remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
@@ -299,6 +302,7 @@ final class RpcHandler implements RpcServer.Handler {
         }
         if (found.isEmpty()) {
             throw new RejectedException(
+                    RejectionCode.UNKNOWN_NETWORK,
                     "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
         }
         return found.get().toBytes();

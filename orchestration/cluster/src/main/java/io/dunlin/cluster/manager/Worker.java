@@ -11,6 +11,7 @@ import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
@@ -27,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -199,7 +201,7 @@ public final class Worker implements Closeable {
                     var _ = link.call(watch(new byte[0], VersionedUpdate.NO_VERSION), CONNECT_TIMEOUT);
                 }
             } catch (RejectedException e) {
-                throw new RejectedException(ManagerContact.explain(e));
+                throw new RejectedException(e.code(), ManagerContact.explain(e));
             } catch (IOException e) { // This is also thrown for a manager that was found but has no leader yet.
                 failure = failure instanceof UntrustedPeerException ? failure : e;
             }
@@ -214,6 +216,10 @@ public final class Worker implements Closeable {
     /** Closes the connections to the managers after this host's address has changed. Later RPCs reconnect. */
     void resetConnections() throws IOException {
         session.resetConnections();
+    }
+
+    void setDetours(Supplier<List<InetSocketAddress>> members) {
+        session.setDetours(members);
     }
 
     ManagerContact contact() {
@@ -285,7 +291,8 @@ public final class Worker implements Closeable {
      */
     public Outcome change(Command command) throws IOException {
         if (contact.isClone()) {
-            throw new RejectedException(contact.problem()); // The managers would apply it to the original.
+            throw new RejectedException(
+                    RejectionCode.CLONE, contact.problem()); // The managers would apply it to the original.
         }
         boolean isExtended = view().filter(NodeView::isExtended).isPresent();
         return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));

@@ -34,6 +34,7 @@ import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateValidity;
+import io.dunlin.cluster.state.Command.SetHeartbeat;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
@@ -123,6 +124,11 @@ final class Transitions {
             case RevokeToken(var token) -> nodes.revoke(token);
             case RequireVerified _ -> {
                 data.requiresVerified = true;
+                data.revisions.onSwarmChanged();
+                yield Outcome.DONE;
+            }
+            case SetHeartbeat(var period) -> {
+                data.heartbeat = period;
                 data.revisions.onSwarmChanged();
                 yield Outcome.DONE;
             }

@@ -115,7 +115,7 @@ public final class SwarmMembership implements Closeable {
         JdkModule.ELLIPTIC_CURVES.require("a swarm");
         JdkModule.LOGGING.require("a swarm");
         this.settings = settings;
-        Host system = SystemHost.get();
+        Host system = SystemHost.get().routes(SystemHost::routes);
         this.host = system.tunnels(new LinkTunnels(LinkSetup.of(settings.links()), system));
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());
@@ -143,7 +143,7 @@ public final class SwarmMembership implements Closeable {
     /** Joins a swarm through the first manager that responds. */
     public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
             throws IOException {
-        return new SwarmJoin(token).attempt(settings, managers);
+        return new SwarmJoin(() -> token).attempt(settings, managers);
     }
 
     /** Resumes the membership that is stored in the directory. */

@@ -5,6 +5,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -97,7 +98,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         try {
             return describe(member.network(name), List.of(), RevisionCheck.UNKNOWN);
         } catch (RejectedException e) {
-            if (e.isUnknownNetwork(name)) {
+            if (e.code() == RejectionCode.UNKNOWN_NETWORK) {
                 throw notFound(name);
             }
             throw e;
@@ -165,7 +166,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         for (int check = 0; check < MAX_RELEASE_CHECKS && manager.read(state -> isHeldBack(state, entry)); check++) {
             host.pause(RETRY_DELAY);
         }
-        Commits.commit(manager, new Command.CreateNetwork(entry));
+        SubnetChoice.create(manager, entry, host.routes().list().keySet());
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
     }
 
