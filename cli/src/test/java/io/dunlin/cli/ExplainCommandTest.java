@@ -22,12 +22,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code explain} against one node, whose two networks both have an endpoint "web". */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class ExplainCommandTest {
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 

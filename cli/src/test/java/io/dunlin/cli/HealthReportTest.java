@@ -21,11 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that {@code status} and the metrics report the same list of problems. */
 @Timeout(30)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class HealthReportTest {
     private record Result(int exitCode, String output) {}
 

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launcher class on an unsupported Java version, and which classes a node loads at startup. */
 class LaunchTest {
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "looks for a JDK in /usr/lib/jvm")
     void anOldJavaGetsAOneLineErrorWithTheRequiredVersion() throws IOException, InterruptedException {
         var old = oldJava();
         assumeThat(old).as("no Java older than 25 in /usr/lib/jvm to try with").isPresent();

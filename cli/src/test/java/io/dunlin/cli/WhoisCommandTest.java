@@ -21,12 +21,15 @@ import java.util.Deque;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code whois} against a node with three networks, two of which have the same subnet. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class WhoisCommandTest {
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 

@@ -14,9 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the daemon inside the test's JVM, on the loopback interface and without privileges. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DaemonTest {
     private static final String BACKEND = "{name: backend, vni: 4096, subnets: [10.0.0.0/24]}";
 

@@ -9,11 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Tests two features for container engines: reserving addresses before an endpoint has a name, and assigning several
  * services to one endpoint.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class AssignedServicesTest {
     private OverlayNode node;
     private OverlayNetwork network;

@@ -20,12 +20,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Tests how health check results combine with manual draining. The backend has a loopback address, on which the test
  * opens and closes a listener.
  */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class EndpointHealthTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
     private static final String ADDRESS = "127.0.13.5";

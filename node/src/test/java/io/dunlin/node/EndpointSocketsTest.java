@@ -22,8 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests connecting and listening on the overlay with standard Java sockets. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class EndpointSocketsTest {
     private static final int LARGE = 50_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -42,6 +44,7 @@ import org.xbill.DNS.Type;
  * no privileges.
  */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class GatewayDnsTest {
     private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
     private static final int CLIENT_PORT = 40_000;

@@ -18,9 +18,12 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests nodes that discover each other through one seed, on loopback with in-memory endpoints. Needs no privileges. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class GossipingNodesTest {
     private static final NetworkSpec BACKEND =
             NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </pre>
  */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class MulticastTest {
     private static final String GROUP = "239.1.2.3";
     private static final NetworkSpec NETWORK =

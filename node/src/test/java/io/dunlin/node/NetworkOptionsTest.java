@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a network's options are created, stored and inherited. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class NetworkOptionsTest {
     private static final NetworkOptions MULTICAST = NetworkOptions.DEFAULT.multicast();
     private static final NetworkSpec GROUPS = NetworkSpec.named("groups");

@@ -11,7 +11,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class NetworkUpkeepTest {
     private static final EndpointSpec LATE =
             EndpointSpec.named("late").address("10.0.0.2").namespace("/run/netns/dunlin-none");

@@ -13,9 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests how an application lists and waits for other nodes, on loopback with in-memory endpoints. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class NodePeersTest {
     private static final NetworkSpec BACKEND = NetworkSpec.named("backend");
     private static final Duration LONG = Duration.ofSeconds(60);

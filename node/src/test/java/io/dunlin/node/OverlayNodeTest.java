@@ -24,11 +24,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests statically configured {@link LoopbackNodes}. {@link NodeLifecycleTest} covers startup and shutdown. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class OverlayNodeTest {
     private final LoopbackNodes loopback = new LoopbackNodes();
 

@@ -12,9 +12,12 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Flight Recorder events that a node emits during its lifetime. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class RareEventsTest {
     private static final KeyRing RING = KeyRing.of(new byte[32]);
 

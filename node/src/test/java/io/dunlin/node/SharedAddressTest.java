@@ -36,11 +36,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs several nodes with default ports on one loopback address, and one ordinary node on another. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class SharedAddressTest {
     private static final String SHARED = "127.0.45.1";
     private static final String OTHER = "127.0.45.2";

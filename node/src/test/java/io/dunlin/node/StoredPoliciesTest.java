@@ -12,8 +12,11 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class StoredPoliciesTest {
     @Test
     void aNodeThatRestartsAloneEnforcesTheRulesThatItLearned(@TempDir Path directory) throws IOException {

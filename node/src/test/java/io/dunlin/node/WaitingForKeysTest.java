@@ -19,12 +19,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Tests packets that are sent before static keys are installed. Uses two loopback nodes, in-memory endpoints and a
  * manual clock.
  */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class WaitingForKeysTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
     private static final int A_TO_B = 0x8000_0011;

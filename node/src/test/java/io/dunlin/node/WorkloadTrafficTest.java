@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the traffic counters of endpoints and networks. A network's totals include detached endpoints. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class WorkloadTrafficTest {
     /** The packet size: the IPv4 header (20), the UDP header (8), and the payload of {@link LoopbackNodes#carries}. */
     private static final int PACKET = 128;

@@ -15,8 +15,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the services of one container on a standalone node. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class ContainerServicesTest {
     private final ContainerServices services = new ContainerServices();
     private OverlayNode node;

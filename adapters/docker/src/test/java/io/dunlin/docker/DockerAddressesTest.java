@@ -27,9 +27,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests addresses that Docker requests, releases, leaks or requests twice, on a standalone node. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DockerAddressesTest {
     private static final String ID = "8d9bd07c7be4";
 

@@ -21,6 +21,8 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -100,6 +102,7 @@ class DockerPluginTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void socketIsOwnerOnlyAndALiveOneIsNotReplaced() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket())))
                 .isEqualTo("rw-------");
@@ -203,6 +206,7 @@ class DockerPluginTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void restoresItsNetworksAndRejectsANewerStateFile() throws IOException {
         create("dunlin", "10.5.0.0/24", "10.5.0.1/24");
         plugin.close();

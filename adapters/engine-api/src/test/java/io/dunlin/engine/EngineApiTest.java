@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -24,6 +26,7 @@ class EngineApiTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void theSocketIsPrivateAndReplacesOnlyAStaleOne() throws IOException {
         Path socket = directory.resolve("docker.sock");
         try (var crashed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

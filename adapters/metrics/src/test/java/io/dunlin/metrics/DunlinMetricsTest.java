@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DunlinMetricsTest {
     @Test
     void aRegistryShowsTheMetersOfANode() throws IOException {

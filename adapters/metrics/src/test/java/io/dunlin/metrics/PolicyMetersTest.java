@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class PolicyMetersTest {
     private static List<String> series(ExampleNodes nodes) {
         NodeSnapshot snapshot = NodeSnapshot.of(nodes.second(), 0);

@@ -10,11 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Checks that Micrometer's Prometheus registry uses the same metric names as {@link Exposition}, so that one dashboard
  * works for both.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class PrometheusRegistryTest {
     private static final Pattern SERIES = Pattern.compile("(?m)^dunlin_\\w+");
 

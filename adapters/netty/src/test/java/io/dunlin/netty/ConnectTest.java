@@ -22,8 +22,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Checks that channels connect by name, and report failures as Netty's own channels do. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class ConnectTest {
     private static final int CONNECTIONS = 3000;
     private static final int CONCURRENCY = 100;

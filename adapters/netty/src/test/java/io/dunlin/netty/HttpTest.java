@@ -27,8 +27,11 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Runs Netty's unmodified HTTP server and client between two endpoints. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class HttpTest {
     private static final int MAX_BYTES = 1 << 26;
     private static final int REQUESTS = 5;

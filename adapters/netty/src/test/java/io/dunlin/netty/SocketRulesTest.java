@@ -19,9 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Channels follow the same rules as the endpoint's {@code java.net} sockets for closing, binding and routing. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class SocketRulesTest {
     /** More than the peer's first window and less than the send buffer. */
     private static final int BYTES = 500_000;

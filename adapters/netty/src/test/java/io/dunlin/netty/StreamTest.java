@@ -23,9 +23,12 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests data transfer, backpressure and the shutdown of each direction. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class StreamTest {
     /** More bytes than the buffers of both sides can hold. */
     private static final int LARGE = 8_000_000;

@@ -20,11 +20,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client sees when a policy denies it: the same exception as for a closed port, instead of a timeout. */
 @Timeout(30)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DeniedConnectTest {
     private static final int ALLOWED = 80;
     private static final int DENIED = 81;

@@ -9,10 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the demo's locked directory inside a temporary directory that is shared with other users. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the demo needs Linux")
 class HeldDirectoryTest {
     private static final String PREFIX = "dlnd-";
     private static final int OTHER_UID = 54_321;

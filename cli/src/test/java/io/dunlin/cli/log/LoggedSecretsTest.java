@@ -23,8 +23,11 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests that two nodes log neither their gossip key nor their data path keys, at any log level. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class LoggedSecretsTest {
     private static final Logger DUNLIN = Logger.getLogger("io.dunlin");
     private static final Pattern HEXADECIMAL = Pattern.compile("\"0x([0-9a-f]{32,})\"");

@@ -18,10 +18,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the control socket's file, its permissions, and its handling of malformed requests. */
 class ControlServerTest extends NodeUnderControl {
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void isItsOwnersAlone() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                 .isEqualTo("rw-------");

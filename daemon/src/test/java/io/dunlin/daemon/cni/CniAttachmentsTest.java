@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests how a node handles CNI attachments that it cannot set up. None of these containers has a namespace. */
 class CniAttachmentsTest extends NodeUnderControl {
@@ -86,6 +88,7 @@ class CniAttachmentsTest extends NodeUnderControl {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void namesTheFileThatItCannotRead() throws IOException {
         Path readable = Files.writeString(directory.resolve("cni.json"), "{}");
         Files.setPosixFilePermissions(readable, PosixFilePermissions.fromString("rw-r--r--"));

@@ -16,11 +16,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests manually keyed security associations in the configuration file. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class AssociationReaderTest {
     private static Path keyFile(Path directory, String name, String content, String permissions) throws IOException {
         Path file = Files.writeString(directory.resolve(name), content);

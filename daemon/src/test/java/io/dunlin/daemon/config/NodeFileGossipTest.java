@@ -19,9 +19,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gossip and key rotation settings in the configuration file. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class NodeFileGossipTest {
     private static GossipConfig gossip(String mapping) {
         var plan = NodeFile.parse("node.yaml", GOOD + "gossip: " + mapping + "\n");

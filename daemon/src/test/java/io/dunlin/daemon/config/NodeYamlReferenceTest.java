@@ -19,9 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the parser, the file that {@code run --help} prints and the reference page have the same keys. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class NodeYamlReferenceTest {
     private static final String UNKNOWN = "nobody-knows-this-key";
     private static final Path PAGE = Path.of("..", "docs", "reference", "node-yaml.md");

@@ -28,9 +28,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs daemons on the loopback interface, and manages their swarm through their Engine API sockets. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DaemonEngineApiTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 

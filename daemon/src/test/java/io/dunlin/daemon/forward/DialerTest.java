@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.channels.SocketChannel;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DialerTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

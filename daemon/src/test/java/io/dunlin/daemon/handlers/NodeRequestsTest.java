@@ -45,8 +45,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the requests for a node's counters, pools, keys and packet traces. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class NodeRequestsTest extends NodeUnderControl {
     @Test
     void reportsCounters() throws IOException {

@@ -24,12 +24,15 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests which client address an in-memory backend sees on a published port, with and without a load balancer in front.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class ProxyProtocolTest extends NodeUnderControl {
     private static final String HOST = "127.0.89.1";
     private static final String BALANCER = "127.0.89.2";

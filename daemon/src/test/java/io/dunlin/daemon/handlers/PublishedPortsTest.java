@@ -37,8 +37,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests published ports on a single host, with an in-memory backend. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class PublishedPortsTest extends NodeUnderControl {
     private static final String HOST = "127.0.88.1";
     private static final int PORT = 18_080;

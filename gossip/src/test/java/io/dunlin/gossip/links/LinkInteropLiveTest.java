@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,7 @@ class LinkInteropLiveTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "runs Debian's Tinyproxy")
     void linksPassThroughTinyproxy(@TempDir Path directory) throws Exception {
         LinkedMember b = resources.add(new LinkedMember("b"));
         HostPort plain = behindFirewall(b.plainPort);

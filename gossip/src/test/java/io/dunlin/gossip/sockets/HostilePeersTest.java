@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the transport against hostile peers that are slow, declare huge lengths, or open many connections. */
 @Timeout(60)
@@ -82,6 +84,7 @@ class HostilePeersTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void incompleteMessagesAreLimitedToATwentiethOfTheHeap() throws Exception {
         long heap = 128 << 20;
         var a = stations.open(at("127.0.0.1", 0), Duration.ofSeconds(30), heap);
@@ -126,6 +129,7 @@ class HostilePeersTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void floodFromOneAddressDoesNotLockOutOthers() throws Exception {
         var a = stations.open("127.0.0.1");
         var other = stations.open("127.0.0.2");
@@ -152,6 +156,7 @@ class HostilePeersTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void floodFromManyAddressesIsEvictedForAMember() throws Exception {
         var a = stations.open("127.0.0.1");
         var flood = new ArrayList<Socket>();

@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
@@ -35,6 +37,7 @@ class KeyRingFileTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void readsWhatItWroteLast() throws IOException {
         var file = new KeyRingFile(directory.resolve("ring"));
         assertThat(file.read()).isEmpty();
@@ -86,6 +89,7 @@ class KeyRingFileTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void refusesAFileThatOthersCanRead() throws IOException {
         Path path = directory.resolve("ring");
         var file = new KeyRingFile(path);
@@ -99,6 +103,7 @@ class KeyRingFileTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void rejectsNonRegularFiles() throws IOException {
         Path path = directory.resolve("ring");
         new KeyRingFile(directory.resolve("elsewhere")).write(ring(1));

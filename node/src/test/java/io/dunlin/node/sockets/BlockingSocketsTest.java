@@ -35,11 +35,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cases that {@link SocketsDifferentialTest} cannot run on loopback or on a single thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class BlockingSocketsTest {
     private static final int MORE_THAN_THE_BUFFERS = 8_000_000;
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -19,9 +19,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded nodes open the swarm's published ports if they opt in. Runs on the loopback interface, without privileges. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class EmbeddedRoutingMeshTest {
     private static final int PORT = 28_093;
     private static final String MANAGER = "127.0.93.1";

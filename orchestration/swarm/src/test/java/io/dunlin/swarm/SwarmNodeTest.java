@@ -15,9 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how applications join a swarm and resume their membership, with real sockets and files. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class SwarmNodeTest {
     @TempDir
     Path directory;

@@ -15,6 +15,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests temporary nodes with real sockets. */
@@ -34,6 +36,7 @@ class TemporaryNodeTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void aTemporaryNodeUsesAnAttachableNetworkAndLeavesNothingBehind(@TempDir Path directory) throws Exception {
         var config = SwarmConfig.of(node(1).port(14789), directory)
                 .listen(MANAGER)

@@ -13,11 +13,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class KeyFileTest {
     private static final String KEY_16 = Base64.getEncoder().encodeToString(new byte[16]);
     private static final String KEY_32 = Base64.getEncoder().encodeToString(new byte[32]);
@@ -112,6 +116,7 @@ class KeyFileTest {
 
     /** This happens when the node runs as root and an administrator created the file under their own account. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the user from /proc")
     void aFileOfAnotherUserIsReadWithAWarning() throws IOException {
         Path file = file(KEY_32, "rw-------");
         assertThat(SecretFile.warning(file)).isEmpty();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +21,7 @@ class SecretAccessTest {
         "rw-rw----, true, WRITABLE, refused: .* chmod go-w key",
         "rw-r-----, false, WRITABLE, refused: .* chmod 600 key",
     })
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void theVerdictDependsOnWhatTheUserCanChange(
             String mode, boolean isProvided, SecretAccess.Mount mount, String verdict) {
         var access = new SecretAccess(Path.of("key"), PosixFilePermissions.fromString(mode), isProvided, mount);

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileOwnerTest {
@@ -24,6 +26,7 @@ class FileOwnerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the user from /proc")
     void reportsAnyOtherOwner() throws IOException {
         Path file = Files.createFile(directory.resolve("theirs"));
         try {

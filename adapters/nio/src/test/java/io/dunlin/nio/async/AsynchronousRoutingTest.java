@@ -34,9 +34,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What asynchronous channels do with two networks, and how their handlers use threads. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class AsynchronousRoutingTest {
     private static final InetAddress LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 

@@ -23,11 +23,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks one selector with overlay channels, channels that chose the host, and the JDK's own channels. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class MixedSelectionTest {
     private final TwoWorkloads workloads = new TwoWorkloads();
 

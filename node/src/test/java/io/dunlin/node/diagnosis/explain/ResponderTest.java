@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -92,6 +94,7 @@ class ResponderTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void aPublishedPortIsRevealedOnlyToTheNodesOfItsNetwork() throws IOException {
         PublishedPort port = PublishedPort.parse(nodes.address(2) + ":18211:80").getFirst();
         Bytes query = new Query.OfPublishedPort(new Port(IpProtocol.TCP, 18_211)).encode();
@@ -103,6 +106,7 @@ class ResponderTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void beyondItsRateLimitTheNodeAnswersWithoutConnecting() throws IOException {
         nodes.onB.attach(EndpointSpec.named("app.1").service("app").sockets());
         nodes.service(ServiceSpec.named("app"));

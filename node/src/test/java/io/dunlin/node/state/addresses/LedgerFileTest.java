@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LedgerFileTest {
@@ -15,6 +17,7 @@ class LedgerFileTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void readsTheLastWriteFromAnOwnerOnlyFile() throws IOException {
         Path path = directory.resolve("pools");
         var file = new LedgerFile(path);
@@ -31,6 +34,7 @@ class LedgerFileTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
     void rejectsUnsafePermissionsAndNonFiles() throws IOException {
         Path path = directory.resolve("pools");
         new LedgerFile(path).write(new byte[1]);

@@ -11,8 +11,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class DialBackTest {
     @Test
     void onlyANodeThatIsReachedAtItsAdvertisedAddressJoinsAsAManager(@TempDir Path directory) throws IOException {

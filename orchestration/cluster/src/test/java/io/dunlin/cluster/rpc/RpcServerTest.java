@@ -19,6 +19,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class RpcServerTest {
     @Test
@@ -39,6 +41,7 @@ class RpcServerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void aStreamOfConnectionsFromOneSourceDoesNotInterruptAnother() throws Exception {
         var served = new CompletableFuture<Integer>();
         Tunnels tunnels = new Tunnels() {

@@ -22,8 +22,11 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Checks that a standalone node's resources are migrated when it joins a swarm. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class NetworkImporterTest {
     @Test
     void endpointsKeepTheAddressesThatTheyGotFromPools() throws IOException {

@@ -14,11 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a node loads the access rules that a release stored. The release's {@code policies.txt} lists them. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class StoredPoliciesTest {
     private static final String FILE = "host3.policies";
 

@@ -13,6 +13,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * every line of {@code typed.txt}, and everything that it supports must be listed there.
  */
 @Timeout(180)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class TypedTest {
     /** The directory in which node.yaml expects its key files. */
     private static final String KEYS = "/etc/dunlin/";
@@ -44,6 +48,7 @@ class TypedTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void theUserInterfaceMatchesTheLists() throws IOException, InterruptedException {
         TypedLists lists = TypedLists.read();
         Set<String> today = new TreeSet<>(CommandLines.current());

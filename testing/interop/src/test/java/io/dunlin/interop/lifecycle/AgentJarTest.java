@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class AgentJarTest {
@@ -36,6 +38,7 @@ class AgentJarTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void aStartPrintsOneLineAndGrantsTheApplicationNothing() {
         Host host = lab.loopbackHost();
         String output = host.java(Puppet.class, "isolation", "return")
@@ -54,6 +57,7 @@ class AgentJarTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void aWrongOptionIsOneLineAndStatusTwo() {
         Child jvm =
                 lab.loopbackHost().java(Puppet.class).agent("netwrok=backend").start();

@@ -11,8 +11,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests {@link TunDevice#cable}, which needs no privileges. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class CableTest {
     private final PacketBatch sent = new PacketBatch(4, 65_535);
     private final PacketBatch received = new PacketBatch(4, 65_535);

@@ -13,8 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Simulates a kernel that rejects UDP_SEGMENT for one peer, as it does when the host applies IPsec to that route. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class DatagramSenderTest {
     private static final int MESSAGE = 64;
     private static final IpAddress PEER = IpAddress.parse("192.0.2.1");

@@ -19,12 +19,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Each test runs on a separate thread that can be abandoned, because a lost wakeup blocks it uninterruptibly in native
  * code.
  */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class EpollPollerTest {
     private static final IpAddress LOCAL = IpAddress.parse("127.0.0.1");
     private static final long FOREVER = -1;

@@ -3,9 +3,12 @@ package io.dunlin.vxlan.io.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class LinuxTest {
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "checks that Linux is recognized")
     void isAvailableWhereTheseTestsRun() {
         assertThat(Linux.unavailableReason()).isEmpty();
         assertThat(Linux.isAvailable()).isTrue();

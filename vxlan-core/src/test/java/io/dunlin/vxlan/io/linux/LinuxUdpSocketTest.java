@@ -19,8 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Uses two sockets with the same port on 127.0.0.1 and 127.0.0.2, like two nodes. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class LinuxUdpSocketTest {
     private static final IpAddress ONE = IpAddress.parse("127.0.0.1");
     private static final IpAddress TWO = IpAddress.parse("127.0.0.2");

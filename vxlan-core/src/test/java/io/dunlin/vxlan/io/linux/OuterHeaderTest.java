@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Checks the outer headers of datagrams, using a TUN device as the underlay:
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *   LinuxUdpSocket in namespace dlt-… ── wire (10.66.0.2/24, fd66::2/64) ── this test reads and writes its packets
  * </pre>
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class OuterHeaderTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.66.0.2");
     private static final IpAddress PEER = IpAddress.parse("10.66.0.9");

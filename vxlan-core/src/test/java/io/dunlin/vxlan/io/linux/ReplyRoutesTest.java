@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class ReplyRoutesTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.66.0.2");
     private static final IpAddress ADDRESS_6 = IpAddress.parse("fd66::2");

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Tests a TUN device against the kernel of a network namespace.
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
  *   this test ── TunDevice eth0 ──▶ namespace dlt-…: eth0 10.66.0.2/24, fd66::2/64; its kernel replies
  * </pre>
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class TunDeviceTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.66.0.2");
     private static final IpAddress ADDRESS_6 = IpAddress.parse("fd66::2");

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A socket with UDP_GRO receives it in one slot, so its slot count equals the message count. For a socket without
  * UDP_GRO, the kernel segments the message.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class UdpOffloadsTest extends OffloadSockets {
     private static final int MAX_DATAGRAMS = KernelRelease.here().mostDatagrams();
 

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Checks that when the kernel rejects a message, only the offending datagrams are dropped and the others arrive exactly
  * once.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class UdpRefusalsTest extends OffloadSockets {
     /** The path MTU is below the segment size, so the kernel rejects the whole message. */
     @Test
