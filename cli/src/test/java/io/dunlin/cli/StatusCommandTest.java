@@ -118,7 +118,18 @@ class StatusCommandTest {
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
         var status = new StatusReply(
-                "host1", "", null, null, null, null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
+                "host1",
+                "",
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                List.of(network),
+                List.of(),
+                null,
+                List.of(),
+                List.of());
 
         assertThat(StatusText.lines(status))
                 .hasSize(25)

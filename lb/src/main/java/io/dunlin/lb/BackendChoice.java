@@ -76,8 +76,8 @@ final class BackendChoice {
     }
 
     private boolean isPreferred(Member member) {
- return !isAvoided(member) && isUsable(member);
-}
+        return !isAvoided(member) && isUsable(member);
+    }
 
     private boolean isUsable(Member member) {
         IpAddress address = member.address(key.isIpv4());

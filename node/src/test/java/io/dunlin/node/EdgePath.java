@@ -72,9 +72,9 @@ final class EdgePath implements Closeable {
 
     /** Makes one end drop this path's segments, as if its host had lost power. */
     void silence(boolean isClient) {
-        String rule = "table inet wall { chain arriving { type filter hook input priority 0; tcp %s %d drop; }; }".formatted(isClient ? "sport" : "dport", target.getPort());
-        lab.run(isClient ? client : server, "nft", rule)
-                .orFail();
+        String rule = "table inet wall { chain arriving { type filter hook input priority 0; tcp %s %d drop; }; }"
+                .formatted(isClient ? "sport" : "dport", target.getPort());
+        lab.run(isClient ? client : server, "nft", rule).orFail();
     }
 
     @Override

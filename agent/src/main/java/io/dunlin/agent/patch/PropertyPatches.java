@@ -1,17 +1,17 @@
 package io.dunlin.agent.patch;
 
-import java.security.Security;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the system and security properties that the JDK reads once, and that no node can start without. If the application sets one
@@ -21,16 +21,29 @@ final class PropertyPatches implements PatchGroup {
     private static final int JDK = Runtime.version().feature();
     private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.";
     private static final Set<String> READ_BY_EVERY_NODE = Set.of(
-            "java.net.preferIPv4Stack", "java.net.preferIPv6Addresses", "jdk.net.hosts.file", "java.security.egd",
-            "java.security.properties", "java.util.Arrays.useLegacyMergeSort", "jdk.includeInExceptions", "crypto.policy", "securerandom.source", "jdk.crypto.disabledAlgorithms", "jdk.security.defaultKeySize", "jdk.security.provider.preferred", "java.nio.channels.spi.SelectorProvider");
+            "java.net.preferIPv4Stack",
+            "java.net.preferIPv6Addresses",
+            "jdk.net.hosts.file",
+            "java.security.egd",
+            "java.security.properties",
+            "java.util.Arrays.useLegacyMergeSort",
+            "jdk.includeInExceptions",
+            "crypto.policy",
+            "securerandom.source",
+            "jdk.crypto.disabledAlgorithms",
+            "jdk.security.defaultKeySize",
+            "jdk.security.provider.preferred",
+            "java.nio.channels.spi.SelectorProvider");
 
     private static final Patch SET =
             Patch.before("static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
 
-    private static final Patch SET_SECURITY = Patch.before("static java.security.Security.setProperty(Ljava/lang/String;Ljava/lang/String;)V");
+    private static final Patch SET_SECURITY =
+            Patch.before("static java.security.Security.setProperty(Ljava/lang/String;Ljava/lang/String;)V");
 
     /** TLS calls this method, whose {@code System.Logger} would fix the logging backend before {@code main} configures it. */
-    private static final Patch SECURITY_LOG = Patch.before("static jdk.internal.event.EventHelper.isLoggingSecurity()Z");
+    private static final Patch SECURITY_LOG =
+            Patch.before("static jdk.internal.event.EventHelper.isLoggingSecurity()Z");
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
@@ -48,13 +61,18 @@ final class PropertyPatches implements PatchGroup {
     public Map<Patch, Hook> hooks(Overlay overlay) {
         return Map.of(
                 SET, onSet(System::getProperty, "pass it to java with -D"),
-                SET_SECURITY, onSet(Security::getProperty, "put it in a file, and pass -Djava.security.properties=FILE"));
+                SET_SECURITY,
+                        onSet(Security::getProperty, "put it in a file, and pass -Djava.security.properties=FILE"));
     }
 
     private Hook onSet(Function<String, @Nullable String> current, String remedy) {
         return values -> {
-            if (values[0] instanceof String name && values[1] instanceof String value && isAlreadyRead(name)
-                    && !value.equals(current.apply(name)) && !apply(name, value) && reported.add(name)) {
+            if (values[0] instanceof String name
+                    && values[1] instanceof String value
+                    && isAlreadyRead(name)
+                    && !value.equals(current.apply(name))
+                    && !apply(name, value)
+                    && reported.add(name)) {
                 Console.warn("the program sets " + name + ", which the JDK has read before main: " + remedy);
             }
             return null;

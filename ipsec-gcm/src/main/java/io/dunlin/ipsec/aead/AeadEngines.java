@@ -79,7 +79,8 @@ public final class AeadEngines {
     public static AeadEngine loadBest() {
         boolean hasNativeAccess = AeadEngines.class.getModule().isNativeAccessEnabled();
         for (Candidate candidate : CANDIDATES) {
-            if ((hasNativeAccess || !candidate.isNative()) && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
+            if ((hasNativeAccess || !candidate.isNative())
+                    && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
                 return SelfTest.checked(engine);
             }
         }

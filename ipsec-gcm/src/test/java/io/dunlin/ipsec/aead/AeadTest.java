@@ -241,6 +241,8 @@ class AeadTest {
             throw new ExceptionInInitializerError(new UnsupportedOperationException("no linker"));
         });
 
-        assertThat(probe).isEqualTo(new AeadEngines.Probe.Missing("OpenSSL", "cannot be linked: java.lang.UnsupportedOperationException: no linker"));
+        assertThat(probe)
+                .isEqualTo(new AeadEngines.Probe.Missing(
+                        "OpenSSL", "cannot be linked: java.lang.UnsupportedOperationException: no linker"));
     }
 }

@@ -43,7 +43,8 @@ public enum JdkModule {
         return switch (this) {
             case NET -> hasClass("jdk.net.ExtendedSocketOptions");
             case LOGGING -> hasClass("java.util.logging.Logger");
-            case ELLIPTIC_CURVES -> Runtime.version().feature() >= 22 || Security.getProviders("KeyAgreement.X25519") != null;
+            case ELLIPTIC_CURVES ->
+                Runtime.version().feature() >= 22 || Security.getProviders("KeyAgreement.X25519") != null;
         };
     }
 

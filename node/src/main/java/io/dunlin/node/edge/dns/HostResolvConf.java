@@ -109,7 +109,8 @@ final class HostResolvConf {
             text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
             if (e instanceof NoSuchFileException && previous.isEmpty()) {
-                LOG.debug("node {}: this host has no {}", node, file); // This is normal on Windows and in minimal images.
+                LOG.debug(
+                        "node {}: this host has no {}", node, file); // This is normal on Windows and in minimal images.
             } else {
                 LOG.warn("node {}: cannot read {}; keeping its previous contents", node, file, e);
             }

@@ -101,8 +101,8 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
         NodeConfig config = env.config();
         Platform platform = env.platform();
         IpAddress address = env.dataPath();
-        var sockets = new ArrayDeque<UdpBatchSocket>(ports.<List<? extends UdpBatchSocket>>bind(
-                each -> openSockets(platform, config, address, each)));
+        var sockets = new ArrayDeque<UdpBatchSocket>(
+                ports.<List<? extends UdpBatchSocket>>bind(each -> openSockets(platform, config, address, each)));
         int workers = sockets.size();
         int port = sockets.getFirst().localAddress().getPort();
         var started = new ArrayList<DataPath>(workers);
@@ -153,8 +153,8 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
     }
 
     /** Falls back to one worker unless their number is configured, because gVisor cannot share a port that is already bound. */
-    private static List<? extends UdpBatchSocket> openSockets(Platform platform, NodeConfig config, IpAddress address, int port)
-            throws IOException {
+    private static List<? extends UdpBatchSocket> openSockets(
+            Platform platform, NodeConfig config, IpAddress address, int port) throws IOException {
         int workers = config.workers() == 0 ? platform.workers() : config.workers();
         try {
             return platform.openSockets(address, port, workers, config.offloads());

@@ -1,13 +1,13 @@
 package io.dunlin.cluster.identity;
 
-import java.security.Provider;
-import java.security.Security;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Provider;
+import java.security.Security;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -103,7 +103,8 @@ final class Pem {
     /** Prefers the JDK's parser, because Conscrypt's reads the validity in the calendar of the default locale. */
     static X509Certificate certificate(byte[] bytes) throws GeneralSecurityException {
         Provider own = Security.getProvider("SUN");
-        CertificateFactory factory = own == null ? CertificateFactory.getInstance("X.509") : CertificateFactory.getInstance("X.509", own);
+        CertificateFactory factory =
+                own == null ? CertificateFactory.getInstance("X.509") : CertificateFactory.getInstance("X.509", own);
         return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(bytes));
     }
 }

@@ -1,11 +1,11 @@
 package io.dunlin.cluster.identity;
 
-import java.security.cert.Certificate;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.rpc;
 
-import java.security.GeneralSecurityException;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
@@ -15,6 +14,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
@@ -105,7 +105,8 @@ public final class Link implements Closeable {
             socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, consumed, true);
         } catch (UnsupportedOperationException _) {
             // That method is optional, and Conscrypt lacks it.
-            socket = (SSLSocket) tls.getSocketFactory().createSocket(new RewoundSocket(plain, firstByte), null, plain.getPort(), true);
+            socket = (SSLSocket) tls.getSocketFactory()
+                    .createSocket(new RewoundSocket(plain, firstByte), null, plain.getPort(), true);
         }
         handshake(plain, socket, false, timeout);
         return new Link(String.valueOf(plain.getRemoteSocketAddress()), plain, socket, false);

@@ -18,7 +18,8 @@ final class RewoundSocket extends Socket {
     RewoundSocket(Socket plain, int firstByte) throws IOException {
         super((SocketImpl) null);
         this.plain = plain;
-        this.input = new SequenceInputStream(new ByteArrayInputStream(new byte[] {(byte) firstByte}), plain.getInputStream());
+        this.input = new SequenceInputStream(
+                new ByteArrayInputStream(new byte[] {(byte) firstByte}), plain.getInputStream());
     }
 
     @Override

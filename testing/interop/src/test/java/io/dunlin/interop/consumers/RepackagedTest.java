@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RepackagedTest {
     private static final Path PROJECT = Path.of("consumers/repackaged").toAbsolutePath();
-    private static final List<String> MODULES =
-            List.of("vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "cluster", "swarm", "nio", "overlay");
+    private static final List<String> MODULES = List.of(
+            "vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "cluster", "swarm", "nio", "overlay");
 
     @RegisterExtension
     final Lab lab = new Lab();
@@ -43,7 +43,8 @@ class RepackagedTest {
 
     @Test
     void theLibraryWorksShadedRelocatedAndInASpringBootJar() throws IOException {
-        var arguments = new ArrayList<>(new PrivateRepository(Path.of("target/repackaged-repository"), MODULES).mavenArguments());
+        var arguments = new ArrayList<>(
+                new PrivateRepository(Path.of("target/repackaged-repository"), MODULES).mavenArguments());
         arguments.add("package");
         var _ = MavenProject.classPath(PROJECT.toString(), arguments.toArray(String[]::new));
         String key = Base64.getEncoder().encodeToString(SecureRandom.getSeed(32));

@@ -1,7 +1,5 @@
 package io.dunlin.interop.guest;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,6 +10,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;
@@ -58,7 +58,10 @@ public final class Application {
 
     /** Sets properties that the JDK reads only once, and returns their effects. */
     private static List<Object> setProperties() throws Exception {
-        System.setProperty("java.util.logging.config.file", Files.writeString(Path.of("logging.properties"), "shop.level=FINE").toString());
+        System.setProperty(
+                "java.util.logging.config.file",
+                Files.writeString(Path.of("logging.properties"), "shop.level=FINE")
+                        .toString());
         boolean isDebugging = System.getLogger("shop").isLoggable(System.Logger.Level.DEBUG);
         System.setProperty("user.timezone", "Asia/Tokyo");
         System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "37");
@@ -85,7 +88,8 @@ public final class Application {
     /** Installs Conscrypt, a locale with other digits and case rules, and a proxy that refuses every connection. */
     static String customize() throws ReflectiveOperationException {
         Security.insertProviderAt(
-                (Provider) Class.forName("org.conscrypt.OpenSSLProvider")
+                Class.forName("org.conscrypt.OpenSSLProvider")
+                        .asSubclass(Provider.class)
                         .getConstructor()
                         .newInstance(),
                 1);
@@ -112,6 +116,7 @@ public final class Application {
         return PORT;
     }
 
+    @SuppressWarnings("AddressSelection") // The server has one address.
     private static Socket connect(boolean isChannel) throws IOException {
         Socket socket = isChannel ? SocketChannel.open().socket() : new Socket();
         socket.connect(new InetSocketAddress("server", PORT), TIMEOUT_MILLIS);

@@ -1,7 +1,5 @@
 package io.dunlin.interop.guest;
 
-import java.util.List;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -13,6 +11,8 @@ import io.dunlin.interop.lab.MavenProject;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,12 @@ class GuestTest {
     }
 
     private static Jvm withLibrary(Host host, Class<?> main, String... arguments) {
-        List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).toList();
-        return host.java(classPath, main.getName(), arguments).libraries(MavenProject.classPath("programs/providers")).on(Jdk.BUILD);
+        List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .toList();
+        return host.java(classPath, main.getName(), arguments)
+                .libraries(MavenProject.classPath("programs/providers"))
+                .on(Jdk.BUILD);
     }
 
     private void assertPropertiesTakeEffect(Child withAgent) {
@@ -68,9 +72,14 @@ class GuestTest {
     @Test
     void aSwarmsTlsAndTheApplicationsSettingsAreIndependent() {
         Host manager = lab.loopbackHost();
-        withLibrary(manager, CustomizedNode.class, "run", "--name", "manager", "--state", "state").start().awaitLine("no node runs here yet");
-        String init = manager.overlayNode("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address()).run();
-        manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend").run();
+        withLibrary(manager, CustomizedNode.class, "run", "--name", "manager", "--state", "state")
+                .start()
+                .awaitLine("no node runs here yet");
+        String init = manager.overlayNode(
+                        "swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address())
+                .run();
+        manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
+                .run();
         Path token = manager.write("token", init);
         Child server = application(lab.loopbackHost(), "properties", "customize", "listen")
                 .agent("name=server,network=backend,state=state,join=" + manager.address() + ",token-file=" + token)
@@ -81,7 +90,8 @@ class GuestTest {
         // A promotion needs new TLS connections in both directions.
         manager.overlayNode("node", "promote", "server").run();
         Host host = lab.loopbackHost();
-        String output = withLibrary(host, LibraryApplication.class, host.address(), manager.address(), token.toString()).run();
+        String output = withLibrary(host, LibraryApplication.class, host.address(), manager.address(), token.toString())
+                .run();
 
         assertThat(output).contains("Conscrypt got 42");
         long deadline = System.nanoTime() + Child.TIMEOUT.toNanos();
