@@ -2,6 +2,7 @@ package io.dunlin.daemon.api;
 
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -36,6 +37,8 @@ public final class ControlPath {
 
     private static final List<Path> SPARE_PARENTS = List.of(Path.of("/tmp"), Path.of("/dev/shm"));
 
+    private static final boolean IS_POSIX = PrivateFiles.isPosix(Path.of(""));
+
     private ControlPath() {}
 
     /** Returns the default path of a node's socket: {@code ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock}. */
@@ -43,10 +46,11 @@ public final class ControlPath {
         return directory(environment).resolve(name + ".sock");
     }
 
-    /** Returns the default directory of control sockets. */
+    /** Returns the default directory of control sockets. Windows has {@code %LOCALAPPDATA%} in place of {@code /run}. */
     public static Path directory(Map<String, String> environment) {
         String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
-        return Path.of(runtime.isBlank() ? "/run" : runtime, "dunlin");
+        String system = IS_POSIX ? "/run" : environment.getOrDefault("LOCALAPPDATA", System.getProperty("user.home"));
+        return Path.of(runtime.isBlank() ? system : runtime, "dunlin");
     }
 
     /**
@@ -58,7 +62,7 @@ public final class ControlPath {
      */
     public static Path writable(String name, Map<String, String> environment) throws IOException {
         Path directory = directory(environment);
-        if (Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
+        if (!IS_POSIX || Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
             return of(name, environment);
         }
         Path spare = spareDirectory(SPARE_PARENTS.stream()
@@ -67,7 +71,7 @@ public final class ControlPath {
                 .orElseThrow(() -> new IOException("none of " + directory + " and " + SPARE_PARENTS
                         + " is writable: set XDG_RUNTIME_DIR to a writable directory")));
         try {
-            Files.createDirectory(spare, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            PrivateFiles.createDirectory(spare);
         } catch (FileAlreadyExistsException _) {
             // The owner and the permissions of the existing directory are checked below.
         }
@@ -83,7 +87,7 @@ public final class ControlPath {
         var existing = new ArrayList<Path>();
         for (Path parent : SPARE_PARENTS) {
             Path spare = spareDirectory(parent);
-            if (Files.exists(spare) && isPrivate(spare)) {
+            if (IS_POSIX && Files.exists(spare) && isPrivate(spare)) {
                 existing.add(spare);
             }
         }

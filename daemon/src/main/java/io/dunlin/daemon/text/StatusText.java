@@ -50,6 +50,12 @@ public final class StatusText {
         if (keys != null) {
             lines.add("keys: " + NetworkText.keys(keys));
         }
+        if (status.socket() != null) {
+            lines.add("socket: " + status.socket());
+        }
+        if (status.cipher() != null) {
+            lines.add("cipher: " + status.cipher());
+        }
         return lines;
     }
 
