@@ -41,8 +41,8 @@ public final class Program {
             try {
                 Process process = new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectInput(ProcessBuilder.Redirect.from(
-                                Path.of("/dev/null").toFile()))
+                        // The file that discards output is the null device of this system.
+                        .redirectInput(ProcessBuilder.Redirect.DISCARD.file())
                         .redirectOutput(output.toFile())
                         .start();
                 if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
