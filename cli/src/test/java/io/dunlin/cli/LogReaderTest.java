@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests {@code service logs} against scripted replies. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class LogReaderTest {
     private static final String NOON = "2026-03-01T12:00:00.000000000Z";
     private static final Source ONE = new Source("a", "web.1", "h1", false, true);

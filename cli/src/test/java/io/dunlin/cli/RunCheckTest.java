@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +28,7 @@ import picocli.CommandLine;
  * Tests that {@code run --check} rejects configurations with which startup would fail or hang, and that a failed start
  * reports its reason.
  */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class RunCheckTest {
     private final StringWriter err = new StringWriter();
 

@@ -11,9 +11,12 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code service logs} against the replies of a node that still runs version 0.2.0. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class ServiceLogsCommandTest {
     private static final String UNKNOWN = """
             {"error":"a request is {\\"ask\\":\\"swarm-init\\"}, {\\"ask\\":\\"swarm-leave\\"}"}""";

@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the command line specifies what a service runs, and the errors for invalid input. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class TaskCommandTest {
     private static TaskCommand parse(String name, String words, String... given) {
         return TaskCommand.of(List.of(given), List.of(words.split(" ")), name);

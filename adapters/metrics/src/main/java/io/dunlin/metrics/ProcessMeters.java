@@ -100,7 +100,11 @@ final class ProcessMeters {
     private static Meter<Object> system(String name, Meter.Kind kind, String unit, String help, ValueReader reader) {
         return new Meter<>(name, kind, unit, help, NONE, (_, series) -> {
             if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-                series.add(reader.of(system));
+                try {
+                    series.add(reader.of(system));
+                } catch (InternalError _) {
+                    // The JDK cannot open /proc/self/fd. The value is undefined, so its series is omitted.
+                }
             }
         });
     }

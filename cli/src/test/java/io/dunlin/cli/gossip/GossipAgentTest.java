@@ -25,9 +25,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the gossip agent's commands, and the event fields that tools parse. */
 @Timeout(60)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class GossipAgentTest {
     private static final GossipConfig CONFIG = GossipConfig.named("a")
             .listen("127.0.0.1:0")
