@@ -45,7 +45,8 @@ public final class JvmPatches {
                 new NamePatches(),
                 new InterfacePatches(),
                 new ChannelPatches(),
-                new PropertyPatches(), new ProviderPatches()));
+                new PropertyPatches(),
+                new ProviderPatches()));
         groups.addAll(List.of(additional));
 
         JavaBase javaBase = new JavaBase(instrumentation);

@@ -48,7 +48,8 @@ final class ProviderPatches implements PatchGroup {
 
     private void add(Class<?> service, Factory factory) {
         hooks.put(
-                Patch.before("static " + service.getName() + ".getInstance(Ljava/lang/String;)" + service.descriptorString()),
+                Patch.before("static " + service.getName() + ".getInstance(Ljava/lang/String;)"
+                        + service.descriptorString()),
                 values -> Caller.isAgent() ? fromJdk(service.getSimpleName(), (String) values[0], factory) : null);
     }
 
