@@ -5,6 +5,7 @@ spec:
   template:
     metadata:
       labels: {dunlin/member: "true"}
+      annotations: {dunlin/join: dunlin}
     spec:
       volumes:
         - {name: dunlin, emptyDir: {}}
@@ -38,6 +39,6 @@ spec:
             - {name: DUNLIN_KUBERNETES_DOMAIN, value: $(DUNLIN_POD_NAMESPACE).svc.cluster.local}
             - {name: DUNLIN_PRIVATE, value: "true"}
             - {name: DUNLIN_KEY_FILE, value: /etc/dunlin/cluster.key}
-            - {name: DUNLIN_JOIN, value: dunlin}
+            - {name: DUNLIN_JOIN, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['dunlin/join']"}}}
             - {name: DUNLIN_WAIT, value: 2m} # CoreDNS may cache an obsolete answer for 30 s.
             - {name: DUNLIN_STATUS_PORT, value: "7947"}

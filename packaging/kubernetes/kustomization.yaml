@@ -3,6 +3,7 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [seeds.yaml]
+configurations: [references.yaml]
 patches:
   # A strategic merge keeps the container's own variables and mounts, but finds it only by name. It is therefore renamed
   # before the merge, and gets its name back afterwards.

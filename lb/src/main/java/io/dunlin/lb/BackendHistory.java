@@ -52,6 +52,11 @@ final class BackendHistory {
         return SILENCE + roundTrip;
     }
 
+    /** Returns whether the last connection that the backend accepted from this node was to this port. */
+    boolean hasServed(int port) {
+        return acceptedPort == port;
+    }
+
     void accepted(int port, long sentAt, long now) {
         roundTrip = Math.max(0, now - sentAt); // Each worker reads the clock once for a batch.
         acceptedAt = now;

@@ -18,8 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *       sends the copy to the next backend. The earlier attempts stay valid.
  *   <li>The flow moves to the first backend that accepts. One that accepts later is reset.
  *   <li>The backends that failed are then avoided on that port, except for one connection in each second.
- *   <li>If all attempts fail and one was refused, the client gets a RST. If all are unanswered, the client's own
- *       timeout applies, because the fault may be a short one of its own network.
+ *   <li>If all attempts fail, the client gets a RST, unless a silent backend may still answer after a pause or an outage.
  * </ol>
  *
  * <p>Confined to the thread of its balancer. The handshakes are shared through the flow table, so any worker may receive
@@ -290,15 +289,22 @@ public final class Redispatcher {
         if (handshake.has(Outcome.PENDING)) {
             return true;
         }
+        boolean isRefused = handshake.has(Outcome.REFUSED);
         boolean mayBeAnswered = false;
         for (int i = 0; i < handshake.attempts(); i++) {
-            Member member = handshake.attempt(i).member;
-            mayBeAnswered |= !isLost(member, table, now);
+            Attempt attempt = handshake.attempt(i);
+            Member current = table.member(attempt.member.id());
+            BackendHistory history = attempt.member.history();
+            // A backend that has served the port may only be paused, while the others are still starting.
+            mayBeAnswered |= attempt.outcome == Outcome.SILENT
+                    && current != null
+                    && current.isHealthy()
+                    && (!isRefused || history.hasServed(handshake.backendPort));
             if (!isAtLimit) {
-                member.history().forgive(handshake.backendPort); // All have failed, so none is worse than the others.
+                history.forgive(handshake.backendPort); // All have failed, so none is worse than the others.
             }
         }
-        return mayBeAnswered && !handshake.has(Outcome.REFUSED);
+        return mayBeAnswered;
     }
 
     private void refuse(PacketBatch batch, VirtualService service, Handshake handshake) {

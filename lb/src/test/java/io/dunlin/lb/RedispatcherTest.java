@@ -182,6 +182,16 @@ class RedispatcherTest {
     }
 
     @Test
+    void aPausedBackendThatHasServedThePortOutweighsARefusal() {
+        bench.change(web -> web.withoutBackend("web.3"));
+        connect(Set.of());
+        refuse(syn(CLIENT), CLIENT);
+        assertThat(after(3000)).containsExactly(new Sent(CLIENT, ONE, SYN));
+        accept(ONE, CLIENT);
+        assertConnectedTo(ONE);
+    }
+
+    @Test
     void aDenialReachesTheClient() {
         syn(CLIENT);
         after(500);

@@ -83,6 +83,7 @@ final class PropertyPatches implements PatchGroup {
         return READ_BY_EVERY_NODE.contains(name)
                 || name.startsWith(COMMON_POOL)
                 || name.startsWith("security.provider.")
+                || (JDK < 21 && name.startsWith("user.") && name.endsWith(".format"))
                 || (JDK >= 25 && name.equals("jdk.lang.Process.launchMechanism"))
                 || (JDK >= 24 && name.startsWith("jdk.virtualThreadScheduler."));
     }
