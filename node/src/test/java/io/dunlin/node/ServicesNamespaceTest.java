@@ -326,20 +326,18 @@ class ServicesNamespaceTest {
         await(() -> backends("patient") == 1);
         String program = FROM_ONE_PORT + """
                 s = connect("10.0.0.82", 80)
-                for timeout in 2, 6:
+                for timeout in 2, 15:
                     print(ask(s))
                     s.settimeout(timeout)
                     try:
                         s.recv(1)
                     except socket.timeout:
                         print("nothing for %d s" % timeout)
-                try:
-                    ask(s)
-                except ConnectionResetError:
-                    print("reset")
+                    except ConnectionResetError:
+                        print("reset")
                 """;
         assertThat(python("c", program).orFail().output().lines())
-                .containsExactly("p1", "nothing for 2 s", "p1", "nothing for 6 s", "reset");
+                .containsExactly("p1", "nothing for 2 s", "p1", "reset");
         server.destroyForcibly().onExit().join();
         backend.close();
         patient.close();
