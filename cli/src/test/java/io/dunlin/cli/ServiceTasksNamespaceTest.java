@@ -181,7 +181,7 @@ class ServiceTasksNamespaceTest {
     }
 
     /** Returns the running servers, each as {@code PID COMMAND}. */
-    private static List<String> programs() {
+    private List<String> programs() {
         return processes()
                 .map(process ->
                         process.pid() + " " + process.info().commandLine().orElse(""))
@@ -189,12 +189,22 @@ class ServiceTasksNamespaceTest {
                 .toList();
     }
 
-    private static Stream<ProcessHandle> processes() {
+    private Stream<ProcessHandle> processes() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info()
                         .commandLine()
                         .filter(command -> command.startsWith("/usr/bin/python3") && command.contains("http.server 80"))
-                        .isPresent());
+                        .isPresent())
+                .filter(this::runsInDirectory);
+    }
+
+    /** Other tests run the same command. */
+    private boolean runsInDirectory(ProcessHandle process) {
+        try {
+            return Files.isSameFile(directory, Path.of("/proc/" + process.pid() + "/cwd"));
+        } catch (IOException _) {
+            return false; // It has exited.
+        }
     }
 
     /** Returns the remaining namespaces of this swarm's tasks. Tests that run at the same time have their own. */

@@ -122,6 +122,6 @@ class KilledBackendNamespaceTest {
                 result.requests(), result.failed(), inFlight, (foundAt - killedAt) / 1_000_000);
         assertThat(result.requests()).isGreaterThan(1000);
         assertThat(result.failed()).as(result.output()).isLessThanOrEqualTo(inFlight);
-        assertThat(flows("b3")).as("remaining connections").isZero();
+        await(() -> flows("b3") == 0); // The connections stay for the grace period.
     }
 }
