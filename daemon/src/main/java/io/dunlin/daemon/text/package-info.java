@@ -1,4 +1,4 @@
-/** Formats the replies of the control API for people. The command line and the agent's jar print the same text. */
+/** Formats the control API's replies as readable text. The command line and the agent's jar print the same text. */
 @NullMarked
 package io.dunlin.daemon.text;
 

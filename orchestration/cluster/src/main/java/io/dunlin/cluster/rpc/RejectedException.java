@@ -4,7 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import java.io.IOException;
 
-/** Thrown when the peer rejects a request. The message is for people, and code decides by the {@link #code}. */
+/** Thrown when the peer rejects a request. The message is human-readable, and code decides by the {@link #code}. */
 public final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
 
