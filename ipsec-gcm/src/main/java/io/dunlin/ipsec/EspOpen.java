@@ -33,6 +33,7 @@ public final class EspOpen implements AutoCloseable {
     private final InboundSa sa;
     private final GcmNonce nonce;
     private final Aead aead;
+    private final long[] single = new long[1];
 
     public EspOpen(InboundSa sa, AeadEngine engine) {
         this.sa = sa;
@@ -49,23 +50,48 @@ public final class EspOpen implements AutoCloseable {
      * @return the payload length, or one of this class's negative error constants
      */
     public int open(Memory memory, int at, int length, int nextHeader) {
+        single[0] = decrypt(memory, at, length);
+        if (single[0] < 0) {
+            return (int) single[0];
+        }
+        accept(single, 1);
+        return single[0] == 0 ? REPLAYED : payloadLength(memory, at, length, nextHeader);
+    }
+
+    /**
+     * Performs the first step of {@link #open} for a packet of a batch. <b>The packet may still be a replay</b>, so its
+     * number must pass {@link #accept} before its payload is used.
+     *
+     * @return the sequence number, or one of this class's negative error constants
+     */
+    public long decrypt(Memory memory, int at, int length) {
         if (length < MIN_LENGTH || length % EspTrailer.ALIGNMENT != 0) {
             return MALFORMED;
         }
         long iv = EspHeader.iv(memory, at);
-        long sequence = sa.checkReplay(EspHeader.sequence(memory, at), iv);
+        long sequence = sa.sequenceOf(EspHeader.sequence(memory, at), iv);
         if (sequence == 0) {
             return REPLAYED;
         }
         int text = at + EspHeader.LENGTH;
         int textLength = length - EspHeader.LENGTH - Aead.TAG_LENGTH;
         nonce.set(sequence, iv);
-        if (!aead.open(memory, text, textLength, nonce.memory(), nonce.aadLength())) {
-            return NOT_AUTHENTIC;
-        }
-        if (!sa.accept(sequence)) {
-            return REPLAYED;
-        }
+        return aead.open(memory, text, textLength, nonce.memory(), nonce.aadLength()) ? sequence : NOT_AUTHENTIC;
+    }
+
+    /**
+     * Performs the second step of {@link #open} for a whole batch, and takes the association's lock only once.
+     *
+     * @param sequences begins with {@code count} numbers from {@link #decrypt}; those of replays are replaced with 0
+     */
+    public void accept(long[] sequences, int count) {
+        sa.accept(sequences, count);
+    }
+
+    /** Performs the last step of {@link #open} for an accepted packet, with the same parameters and result. */
+    public static int payloadLength(Memory memory, int at, int length, int nextHeader) {
+        int text = at + EspHeader.LENGTH;
+        int textLength = length - EspHeader.LENGTH - Aead.TAG_LENGTH;
         if (EspTrailer.nextHeader(memory, text, textLength) != nextHeader) {
             return OTHER_PROTOCOL;
         }

@@ -17,11 +17,9 @@ final class ExtendedSequence {
      */
     static long of(int low, long highest, int size) {
         long lowest = highest - size + 1; // the bottom of the window, which may be negative
-        long candidate = (lowest & ~LOW) | Integer.toUnsignedLong(low);
-        if (Integer.compareUnsigned(low, (int) lowest) < 0) {
-            candidate += LOW + 1;
-        }
-        boolean isBeforeFirst = candidate < 0 && highest >= 0;
-        return isBeforeFirst ? 0 : candidate;
+        long candidate = lowest + (low - lowest & LOW);
+        // A branch would deoptimize the data path when the window first leaves zero behind.
+        long isBeforeFirst = (candidate & ~highest) >> Long.SIZE - 1;
+        return candidate & ~isBeforeFirst;
     }
 }

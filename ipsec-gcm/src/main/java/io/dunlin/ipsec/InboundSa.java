@@ -21,7 +21,6 @@ public final class InboundSa {
     private final Spi spi;
     private final SaKey key;
     private final boolean isExtended;
-    private final boolean isIvSequence;
     private final ReplayWindow window;
 
     /**
@@ -29,6 +28,9 @@ public final class InboundSa {
      * branching lets the same JIT-compiled code handle both cases.
      */
     private final long ivMask;
+
+    /** Likewise, all bits are set if the sequence numbers are extended. */
+    private final long extendedMask;
 
     /**
      * A copy of the replay window's highest sequence number, for the lock-free replay check. The copy may be stale,
@@ -63,7 +65,7 @@ public final class InboundSa {
         this.spi = spi;
         this.key = key;
         this.isExtended = isExtended;
-        this.isIvSequence = isIvSequence;
+        this.extendedMask = isExtended ? -1 : 0;
         this.ivMask = isExtended && isIvSequence ? -1 : 0;
         this.window = new ReplayWindow(first, window);
         this.highest = this.window.highest();
@@ -88,39 +90,26 @@ public final class InboundSa {
     }
 
     /**
-     * Performs the replay check before decryption. Returns the full sequence number, or 0 if the packet is a replay or
-     * is older than the replay window. In-order packets take a lock-free fast path, because locking cost 2% of a node's
-     * receive time.
+     * Returns a packet's full sequence number, or 0 if it is older than the replay window. This takes no lock, so a
+     * duplicate inside the window is detected only after decryption. A forger could cause that work with a new number too.
      */
-    long checkReplay(int low, long iv) {
-        long known = (long) HIGHEST.getOpaque(this);
-        long guessed = known & -1L << Integer.SIZE | Integer.toUnsignedLong(low);
-        long sequence = iv & ivMask | guessed & ~ivMask;
-        if ((int) sequence == low && sequence - known > 0 && sequence - known < Integer.MAX_VALUE) {
-            return sequence;
-        }
-        return checkReplayLocked(low, iv);
+    long sequenceOf(int low, long iv) {
+        long known = highestReceived();
+        long inferred = ExtendedSequence.of(low, known, window.size()) & extendedMask
+                | Integer.toUnsignedLong(low) & ~extendedMask;
+        long sequence = iv & ivMask | inferred & ~ivMask;
+        return (int) sequence == low && sequence > Math.max(0, known - window.size()) ? sequence : 0;
     }
 
-    private synchronized long checkReplayLocked(int low, long iv) {
-        long sequence = Integer.toUnsignedLong(low);
-        if (isExtended) {
-            sequence = isIvSequence ? iv : ExtendedSequence.of(low, window.highest(), window.size());
+    /** Marks the sequence numbers of authentic packets as received, and replaces those of replays with 0. */
+    synchronized void accept(long[] sequences, int count) {
+        for (int i = 0; i < count; i++) {
+            if (window.isNew(sequences[i])) {
+                window.accept(sequences[i]);
+            } else {
+                sequences[i] = 0;
+            }
         }
-        return (int) sequence == low && window.isNew(sequence) ? sequence : 0;
-    }
-
-    /**
-     * Marks the sequence number of an authenticated packet as received. Returns false if it is a replay, which happens
-     * if another worker thread accepted the same number first.
-     */
-    synchronized boolean accept(long sequence) {
-        if (!window.isNew(sequence)) {
-            return false;
-        }
-        window.accept(sequence);
-        // checkReplay() reads this value without the lock, and tolerates a stale value
-        HIGHEST.setOpaque(this, window.highest());
-        return true;
+        HIGHEST.setOpaque(this, window.highest()); // sequenceOf() reads this without the lock.
     }
 }

@@ -6,13 +6,17 @@ import java.util.Arrays;
  * The anti-replay window (RFC 4303 section 3.4.3), implemented as the circular bitmap described in RFC 6479. Advancing
  * the window clears whole words instead of shifting bits. Sequence numbers are unsigned and start at 1.
  *
+ * <p>A wide window starts with a small bitmap, which doubles rather than forget a missing number. A number inside the window
+ * but below the bitmap has therefore been received, and only a peer whose packets are lost or late costs more memory.
+ *
  * <p>Not thread-safe.
  */
 final class ReplayWindow {
     private static final int WORD = Long.SIZE;
+    private static final int INITIAL_WORDS = 64;
 
-    private final long[] words;
     private final int size;
+    private long[] words;
     private long highest;
 
     /**
@@ -28,7 +32,7 @@ final class ReplayWindow {
                     + ": expected a size of 64 · (2^n − 1), such as 64, 4032 or 8128");
         }
         this.size = size;
-        this.words = new long[wordCount];
+        this.words = new long[Math.min(wordCount, INITIAL_WORDS)];
         this.highest = first - 1;
         Arrays.fill(words, -1);
         // mark everything before the first sequence number as received, then clear the remaining bits of the current
@@ -59,7 +63,9 @@ final class ReplayWindow {
         if (Long.compareUnsigned(sequence, highest) > 0) {
             return true;
         }
-        return Long.compareUnsigned(highest - sequence, size) < 0 && (words[word(sequence)] & bit(sequence)) == 0;
+        return Long.compareUnsigned(highest - sequence, size) < 0
+                && (highest >>> 6) - (sequence >>> 6) < words.length
+                && (words[word(sequence)] & bit(sequence)) == 0;
     }
 
     /**
@@ -68,13 +74,40 @@ final class ReplayWindow {
      */
     void accept(long sequence) {
         if (Long.compareUnsigned(sequence, highest) > 0) {
-            long steps = Math.min((sequence >>> 6) - (highest >>> 6), words.length);
+            long distance = (sequence >>> 6) - (highest >>> 6);
+            while (words.length <= size / WORD && wouldForgetAGap(distance)) {
+                grow();
+            }
+            long steps = Math.min(distance, words.length);
             for (long step = 1; step <= steps; step++) {
                 words[word(highest + step * WORD)] = 0;
             }
             highest = sequence;
         }
         words[word(sequence)] |= bit(sequence);
+    }
+
+    /** Returns the memory that the bitmap takes now. */
+    int bytes() {
+        return words.length * Long.BYTES;
+    }
+
+    private boolean wouldForgetAGap(long distance) {
+        boolean hasGap = distance >= words.length;
+        for (long step = 1; step <= distance && !hasGap; step++) {
+            hasGap = words[word(highest + step * WORD)] != -1;
+        }
+        return hasGap;
+    }
+
+    private void grow() {
+        var wider = new long[2 * words.length];
+        Arrays.fill(wider, -1);
+        for (int age = 0; age < words.length; age++) {
+            int index = (int) (highest >>> 6) - age;
+            wider[index & wider.length - 1] = words[index & words.length - 1];
+        }
+        words = wider;
     }
 
     private int word(long sequence) {

@@ -20,7 +20,7 @@ final class AssociationReader {
      * The size of the anti-replay window, in packets. It is large enough to tolerate the reordering caused by peers
      * that send from several threads.
      */
-    private static final int REPLAY_WINDOW = 4032;
+    private static final int REPLAY_WINDOW = 524_224;
 
     private static final long MAX_32_BIT_SEQUENCE = 0xffff_ffffL;
     private static final String SPI = "0x80000001";

@@ -34,10 +34,10 @@ final class Associations {
     /** The high bit, which is set in every SPI that a node chooses. */
     private static final int SPI_HIGH_BIT = 0x8000_0000;
     /**
-     * The replay window size in packets (RFC 6479). It is large enough to tolerate the reordering that occurs when one
-     * worker thread is a batch ahead of another (docs/adr/0016).
+     * The replay window size in packets. While one worker waits for a processor, the others advance the window. This
+     * size covers half a second at a million packets per second, in at most 64 KiB (docs/adr/0016).
      */
-    private static final int REPLAY_WINDOW = 4032;
+    private static final int REPLAY_WINDOW = 524_224;
 
     private final Incarnation self;
     private final long packets;

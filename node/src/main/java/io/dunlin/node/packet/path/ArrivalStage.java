@@ -23,9 +23,9 @@ final class ArrivalStage {
     /** Whether the current batch has datagrams that the later stages must skip. */
     private boolean hasFrames;
 
-    ArrivalStage(Transit transit, EspContexts contexts, Egress egress, Counters counters) {
+    ArrivalStage(Transit transit, EspContexts contexts, Egress egress, Counters counters, int capacity) {
         this.transit = transit;
-        this.esp = new EspInbound(contexts, counters);
+        this.esp = new EspInbound(contexts, counters, capacity);
         this.egress = egress;
     }
 
@@ -40,29 +40,23 @@ final class ArrivalStage {
             if (batch.isDropped(i)) {
                 i++;
             } else if (PathFrame.isEsp(batch, i)) {
-                decrypt(batch, i++, origin != Origin.MAIN_SOCKET, trace);
+                esp.decrypt(batch, i++, origin != Origin.MAIN_SOCKET);
             } else if (PathFrame.is(batch, i)) {
-                i = processFrame(batch, i, origin, trace, nowNanos);
+                i = processFrame(batch, i, origin, nowNanos);
             } else if (acceptsPlaintext) {
                 i++;
             } else {
                 batch.drop(i++, DropReason.PATH_NOT_ENCRYPTED);
             }
         }
-    }
-
-    private void decrypt(PacketBatch batch, int index, boolean isIndirect, @Nullable PacketTrace trace) {
-        esp.decrypt(batch, index, isIndirect);
-        if (trace != null && batch.isOpened(index)) {
-            trace.opened(batch, index);
-        }
+        esp.finish(batch, trace);
     }
 
     /** Returns the index of the next unprocessed datagram. */
-    private int processFrame(PacketBatch batch, int index, Origin origin, @Nullable PacketTrace trace, long nowNanos) {
+    private int processFrame(PacketBatch batch, int index, Origin origin, long nowNanos) {
         int end = transit.receive(batch, index, origin, nowNanos);
         if (end == index) {
-            decrypt(batch, index, true, trace);
+            esp.decrypt(batch, index, true);
             return index + 1;
         }
         hasFrames = true;

@@ -37,7 +37,24 @@ final class EspInbound {
     private EspContexts.@Nullable Inbound sender;
     private @Nullable PeerPath senderPath;
 
-    EspInbound(EspContexts contexts, Counters counters) {
+    // The authentic packets of the batch that await the replay check, and what is known about each, by batch index.
+    private final int[] pending;
+    private int pendingCount;
+    private final EspContexts.Inbound[] senders;
+    private final long[] sequences;
+    private final boolean[] usesPath;
+
+    // The pending packets of one association.
+    private final int[] group;
+    private final long[] groupSequences;
+
+    EspInbound(EspContexts contexts, Counters counters, int capacity) {
+        this.pending = new int[capacity];
+        this.senders = new EspContexts.Inbound[capacity];
+        this.sequences = new long[capacity];
+        this.usesPath = new boolean[capacity];
+        this.group = new int[capacity];
+        this.groupSequences = new long[capacity];
         this.contexts = contexts;
         this.counters = counters;
     }
@@ -46,11 +63,11 @@ final class EspInbound {
     void begin(PathSnapshot current) {
         paths = current;
         sender = null;
+        pendingCount = 0;
     }
 
     /**
-     * Decrypts an ESP packet and marks it as decrypted, or drops it if decryption fails. Afterwards the packet is
-     * expected to start with a VXLAN header, and its peer is the VTEP of its security association.
+     * Decrypts an ESP packet, or drops it. It must not be used before {@link #finish}.
      *
      * @param isIndirect whether the packet arrived through a relay, over a link or at a further local address
      */
@@ -59,8 +76,7 @@ final class EspInbound {
         if (fault != null) {
             batch.drop(index, fault);
         } else {
-            batch.setOpened(index);
-            counters.add(Counter.ESP_OPENED, 1);
+            pending[pendingCount++] = index;
         }
     }
 
@@ -83,11 +99,65 @@ final class EspInbound {
         if (!isDirect && path == null) {
             return DropReason.ESP_UNKNOWN_SPI;
         }
-        int payload = from.open().open(memory, offset, length, IpProtocol.UDP);
+        long sequence = from.open().decrypt(memory, offset, length);
+        if (sequence < 0) {
+            return reason((int) sequence);
+        }
+        senders[index] = from;
+        sequences[index] = sequence;
+        usesPath[index] = path != null && !(isDirect && path.isDirect());
+        return null;
+    }
+
+    /**
+     * Drops the batch's replays, and marks its other ESP packets as decrypted. Those are then expected to start with a
+     * VXLAN header, and their peer is the VTEP of their association. All workers share an association's replay window,
+     * so each is locked only once.
+     */
+    void finish(PacketBatch batch, @Nullable PacketTrace trace) {
+        while (pendingCount > 0) {
+            EspContexts.Inbound from = senders[pending[0]];
+            int count = takeGroup(from.spi());
+            from.open().accept(groupSequences, count);
+            for (int k = 0; k < count; k++) {
+                DropReason fault = groupSequences[k] == 0 ? DropReason.ESP_REPLAYED : unwrap(batch, group[k], from);
+                if (fault != null) {
+                    batch.drop(group[k], fault);
+                    continue;
+                }
+                batch.setOpened(group[k]);
+                counters.add(Counter.ESP_OPENED, 1);
+                if (trace != null) {
+                    trace.opened(batch, group[k]);
+                }
+            }
+        }
+    }
+
+    /** Moves the pending packets of one association to the group, and returns their number. */
+    private int takeGroup(int spi) {
+        int taken = 0;
+        for (int k = 0; k < pendingCount; k++) {
+            int index = pending[k];
+            // Both lists are written without a branch, so that the first batch of two peers causes no deoptimization.
+            pending[k - taken] = index;
+            group[taken] = index;
+            groupSequences[taken] = sequences[index];
+            taken += Integer.numberOfLeadingZeros(senders[index].spi() ^ spi) / Integer.SIZE;
+        }
+        pendingCount -= taken;
+        return taken;
+    }
+
+    private @Nullable DropReason unwrap(PacketBatch batch, int index, EspContexts.Inbound from) {
+        Memory memory = batch.memory();
+        int offset = batch.start(index);
+        int payload = EspOpen.payloadLength(memory, offset, batch.length(index), IpProtocol.UDP);
         if (payload < 0) {
             return reason(payload);
         }
-        if (path != null && !(isDirect && path.isDirect())) {
+        PeerPath path = usesPath[index] ? pathOf(from) : null;
+        if (path != null) {
             path.markActive();
             batch.setPeer(index, from.high(), from.low());
         }
@@ -98,9 +168,8 @@ final class EspInbound {
         if (UdpHeader.destinationPort(memory, udp) != VxlanHeader.PORT) {
             return DropReason.ESP_OTHER_PROTOCOL;
         }
-        int datagram =
-                // any bytes after the datagram are TFC padding (RFC 4303 section 2.7)
-                UdpHeader.datagramLength(memory, udp);
+        // Any bytes after the datagram are TFC padding (RFC 4303 section 2.7).
+        int datagram = UdpHeader.datagramLength(memory, udp);
         if (datagram < UdpHeader.LENGTH || datagram > payload) {
             return DropReason.ESP_MALFORMED;
         }

@@ -120,7 +120,7 @@ public final class InboundPath {
                 new VxlanDecap(batch.capacity(), (high, low) -> transit.paths().ofVtep(high, low) != null);
         this.coalescer = new GroCoalescer(batch.capacity());
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
-        this.arrivals = new ArrivalStage(transit, esp, egress, counters);
+        this.arrivals = new ArrivalStage(transit, esp, egress, counters, batch.capacity());
         this.policy = new PolicyFilter(batch, services, egress);
         this.recorder = services.recorder();
     }

@@ -97,7 +97,7 @@ public final class WarmUp implements AutoCloseable {
     private static final int REOPEN_ROUNDS = 64;
 
     private static final int SPI = 0x8000_0000;
-    private static final int WINDOW = 4032;
+    private static final int WINDOW = 524_224;
 
     private final UdpBatchSocket socket;
     private final PacketDevice device;
