@@ -9,7 +9,7 @@ import sys
 import routers
 from hosts import Hosts, run
 
-from . import programs
+from . import programs, wireguard
 
 UNDERLAYS = ("uncut", "cut", "wire")
 UNDERLAY = {"A": "192.168.39.1", "B": "192.168.39.2"}
@@ -226,16 +226,7 @@ class WireGuardGo(Overlay):
         programs.peers()
 
     def start(self) -> None:
-        keys = {host: self.hosts.directory / f"{host}.key" for host in UNDERLAY}
-        for key in keys.values():
-            write_secret(key, run("wg", "genkey"))
-        for host, other in DIRECTIONS:
-            device = f"wg{os.getpid()}{host}"  # The control socket has this name, in a directory that all namespaces share.
-            self.daemon(host, str(programs.peers() / "wireguard-go"), "--foreground", device)
-            self.hosts.await_("wireguard-go's control socket", pathlib.Path(f"/run/wireguard/{device}.sock").exists)
-            public_key = run("sh", "-c", 'wg pubkey <"$0"', str(keys[other])).strip()
-            self.hosts.inside(host, "wg", "set", device, "listen-port", "51820", "private-key", str(keys[host]),
-                              "peer", public_key, "allowed-ips", OVERLAY[other], "endpoint", f"{UNDERLAY[other]}:51820")
+        for host, device in wireguard.connect(self.hosts, self.daemon, UNDERLAY, OVERLAY).items():
             self.configure(host, device, "mtu 1420")
 
 

@@ -118,8 +118,8 @@ final class KafkaApplication implements Application {
     private double consume(int records) throws Exception {
         List<String> lines =
                 run(ConsumerPerformance::main, "read", records).lines().toList();
-        List<String> names = List.of(lines.getFirst().split(", "));
-        String[] values = lines.getLast().split(", ");
+        List<String> names = List.of(lines.get(0).split(", "));
+        String[] values = lines.get(lines.size() - 1).split(", ");
         if (Long.parseLong(values[names.indexOf("data.consumed.in.nMsg")]) < records) {
             throw new IOException("The consumer did not receive " + records + " records: " + lines);
         }

@@ -1,9 +1,12 @@
 package com.example.tls;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Runs a server or a client: {@code serve|load kafka|grpc|jetty|echo HOST PORT DIRECTORY}. Both print a line when they are
+ * Runs a server or a client: {@code serve|load kafka|grpc|jetty|echo|stream HOST PORT DIRECTORY}. Both print a line when they are
  * ready. A client then reads lines {@code LOAD SECONDS}, and prints the rate that it measured for each.
  */
 public final class Main {
@@ -16,7 +19,8 @@ public final class Main {
             case "kafka" -> new KafkaApplication(host, port, Path.of(arguments[4]));
             case "grpc" -> new GrpcApplication(host, port);
             case "jetty" -> new JettyApplication(host, port);
-            case "echo" -> new EchoApplication(host, port);
+            case "echo" -> new SocketApplication(host, port, false);
+            case "stream" -> new SocketApplication(host, port, true);
             default -> throw new IllegalArgumentException("Unknown application: " + arguments[1]);
         };
         try {
@@ -25,10 +29,11 @@ public final class Main {
             } else {
                 application.connect();
             }
-            IO.println("ready");
-            for (String line = IO.readln(); line != null; line = IO.readln()) {
+            System.out.println("ready");
+            var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
                 String[] words = line.split(" ");
-                IO.println(application.measure(words[0], Double.parseDouble(words[1])));
+                System.out.println(application.measure(words[0], Double.parseDouble(words[1])));
             }
         } catch (Exception e) {
             e.printStackTrace();

@@ -11,15 +11,19 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** One small message at a time and its echo, on the JDK's blocking sockets. */
-final class EchoApplication implements Application {
+/** One small message at a time and its echo, or a stream of large messages to the server, on the JDK's blocking sockets. */
+final class SocketApplication implements Application {
     private static final int MESSAGE_BYTES = 64;
+    private static final int CHUNK_BYTES = 1 << 16;
+    private static final byte WANTS_ECHO = 1;
 
     private final String host;
     private final int port;
+    private final boolean isStream;
     private Socket socket;
 
-    EchoApplication(String host, int port) {
+    SocketApplication(String host, int port, boolean isStream) {
+        this.isStream = isStream;
         this.host = host;
         this.port = port;
     }
@@ -34,14 +38,21 @@ final class EchoApplication implements Application {
     public void serve() throws IOException, GeneralSecurityException {
         ServerSocket listener =
                 Security.IS_TLS ? context().getServerSocketFactory().createServerSocket(port) : new ServerSocket(port);
-        Thread.ofPlatform().daemon().start(() -> echo(listener));
+        var thread = new Thread(() -> serve(listener));
+        thread.setDaemon(true);
+        thread.start();
     }
 
-    private static void echo(ServerSocket listener) {
+    private void serve(ServerSocket listener) {
         try (listener;
                 Socket client = listener.accept()) {
             client.setTcpNoDelay(true);
-            client.getInputStream().transferTo(client.getOutputStream());
+            var message = new byte[isStream ? CHUNK_BYTES : MESSAGE_BYTES];
+            while (client.getInputStream().readNBytes(message, 0, message.length) == message.length) {
+                if (message[0] == WANTS_ECHO) {
+                    client.getOutputStream().write(message);
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -60,17 +71,23 @@ final class EchoApplication implements Application {
     public double measure(String load, double seconds) throws IOException {
         InputStream in = socket.getInputStream();
         OutputStream out = socket.getOutputStream();
-        var message = new byte[MESSAGE_BYTES];
+        var message = new byte[isStream ? CHUNK_BYTES : MESSAGE_BYTES];
         long start = System.nanoTime();
         long count = 0;
         do {
-            exchange(in, out, message);
+            if (isStream) {
+                out.write(message);
+            } else {
+                exchange(in, out, message);
+            }
             count++;
         } while (System.nanoTime() - start < seconds * 1e9);
-        return count * 1e9 / (System.nanoTime() - start);
+        exchange(in, out, message); // This waits until the server has read everything.
+        return (count + 1) * (isStream ? 8e9 * CHUNK_BYTES : 1e9) / (System.nanoTime() - start);
     }
 
     private static void exchange(InputStream in, OutputStream out, byte[] message) throws IOException {
+        message[0] = WANTS_ECHO;
         out.write(message);
         if (in.readNBytes(message, 0, message.length) != message.length) {
             throw new EOFException("The server has closed the connection");
