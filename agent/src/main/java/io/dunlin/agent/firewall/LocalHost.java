@@ -1,6 +1,5 @@
 package io.dunlin.agent.firewall;
 
-import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -58,7 +57,8 @@ record LocalHost(Set<InetAddress> addresses, List<InetAddress> external, Set<Ine
 
     /** A bridge for containers, such as {@code docker0}, has the same private address on many hosts. */
     private static boolean isBridge(NetworkInterface device) {
-        return Linux.isAvailable() && Files.isDirectory(Path.of("/sys/class/net", device.getName(), "bridge"));
+        return "Linux".equals(System.getProperty("os.name"))
+                && Files.isDirectory(Path.of("/sys/class/net", device.getName(), "bridge"));
     }
 
     /** Linux treats the last address of a subnet as a broadcast address, even if none or another one is configured. */

@@ -12,10 +12,16 @@ public abstract sealed class Layout {
     public static final OfLong JAVA_LONG = new OfLong();
     public static final OfLong JAVA_LONG_UNALIGNED = JAVA_LONG;
 
+    private final Class<?> carrier;
     private final int size;
 
-    private Layout(int size) {
+    private Layout(Class<?> carrier, int size) {
+        this.carrier = carrier;
         this.size = size;
+    }
+
+    public Class<?> carrier() {
+        return carrier;
     }
 
     public long byteSize() {
@@ -25,21 +31,21 @@ public abstract sealed class Layout {
     @Replaces(ValueLayout.OfByte.class)
     public static final class OfByte extends Layout {
         private OfByte() {
-            super(Byte.BYTES);
+            super(byte.class, Byte.BYTES);
         }
     }
 
     @Replaces(ValueLayout.OfInt.class)
     public static final class OfInt extends Layout {
         private OfInt() {
-            super(Integer.BYTES);
+            super(int.class, Integer.BYTES);
         }
     }
 
     @Replaces(ValueLayout.OfLong.class)
     public static final class OfLong extends Layout {
         private OfLong() {
-            super(Long.BYTES);
+            super(long.class, Long.BYTES);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A memory segment that is backed by a byte buffer. It has no address, does not check alignment, and copies only to and
+ * A memory segment that is backed by a byte buffer. It does not check alignment, and copies only to and
  * from arrays of bytes. Accesses and copies allocate nothing.
  */
 @Replaces(MemorySegment.class)
@@ -16,8 +16,32 @@ public final class Segment {
     /** Only absolute methods are called on it, so threads can share it. */
     private final ByteBuffer bytes;
 
+    /** Zero until it is first needed. Threads that race store the same value. */
+    private long address;
+
     private Segment(ByteBuffer bytes) {
         this.bytes = bytes.order(ByteOrder.nativeOrder());
+    }
+
+    private Segment(long address) {
+        this.bytes = NULL.bytes;
+        this.address = address;
+    }
+
+    public static Segment ofAddress(long address) {
+        return new Segment(address);
+    }
+
+    /** Needs {@link NativeAccess}. Unlike the original, it returns zero for any segment on the heap. */
+    public long address() {
+        if (address == 0 && bytes.isDirect() && bytes.capacity() > 0) {
+            address = Incubator.addressOf(bytes);
+        }
+        return address;
+    }
+
+    public Segment reinterpret(long size) {
+        return new Segment(Incubator.bufferAt(address(), size));
     }
 
     public static Segment ofBuffer(Buffer buffer) {

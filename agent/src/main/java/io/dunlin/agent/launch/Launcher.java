@@ -17,7 +17,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.vxlan.host.JdkModule;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.host.NativeCalls;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.net.InetAddress;
@@ -88,6 +88,7 @@ public final class Launcher {
             Console.setLevel(options.log());
             IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
                     .forEach(Console::warn);
+            options.cipherDirectory().ifPresent(CipherLibrary::loadFrom);
             return launcher.start(options);
         } catch (ExecutionException
                 | IOException
@@ -145,7 +146,8 @@ public final class Launcher {
 
     /** Links the native functions that the node will need, which takes long enough to deserve another processor. */
     private static Optional<NativeHeap> link(AgentOptions options) {
-        Optional<NativeHeap> heap = Linux.isAvailable() ? Optional.of(new NativeHeap()) : Optional.empty();
+        Optional<NativeHeap> heap =
+                NativeCalls.unavailableReason().isEmpty() ? Optional.of(new NativeHeap()) : Optional.empty();
         if (options.keyFile().isPresent()) {
             var _ = NodeConfig.Engine.AUTO.load();
         }

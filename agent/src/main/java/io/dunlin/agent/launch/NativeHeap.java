@@ -1,8 +1,9 @@
 package io.dunlin.agent.launch;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
@@ -16,14 +17,15 @@ final class NativeHeap {
     @SuppressWarnings("restricted") // The launcher has enabled native access.
     NativeHeap() {
         Linker linker = Linker.nativeLinker();
-        var type = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG);
+        // The ciphers link the same signature, so the JVM generates no further classes. Surplus arguments are ignored.
+        var type = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
         this.trim = linker.defaultLookup().find("malloc_trim").map(function -> linker.downcallHandle(function, type));
     }
 
     void trim() {
         try {
             if (trim.isPresent()) {
-                var _ = (int) trim.get().invokeExact(0L);
+                var _ = (long) trim.get().invokeExact(0L, 0L, 0L, 0L, 0L, 0L);
             }
         } catch (Throwable e) {
             throw new IllegalStateException("malloc_trim failed", e);

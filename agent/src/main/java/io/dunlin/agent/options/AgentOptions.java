@@ -41,6 +41,7 @@ import java.util.Optional;
  * @param statusPort where to serve the probes and metrics on the host's network
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param host how the JVM uses the host's networks
+ * @param cipherDirectory a further directory in which to look for ipsec-mb
  * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  */
@@ -63,6 +64,7 @@ public record AgentOptions(
         Optional<HostPort> statusPort,
         List<Cidr> subnets,
         HostPolicy host,
+        Optional<Path> cipherDirectory,
         Duration timeout,
         Console.Level log) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -94,6 +96,7 @@ public record AgentOptions(
                 values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
                 values.all(Option.SUBNET, Cidr::parse),
                 host,
+                values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
         options.checkCombination(values);

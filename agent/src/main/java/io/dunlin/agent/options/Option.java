@@ -27,6 +27,7 @@ enum Option {
     STATUS_PORT("9464"),
     SUBNET("10.1.0.0/24"),
     LISTEN("overlay"),
+    CIPHER_DIRECTORY("/dunlin"),
     WAIT("30s"),
     LOG("info");
 

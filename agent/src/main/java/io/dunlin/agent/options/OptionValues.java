@@ -80,7 +80,7 @@ final class OptionValues {
         return switch (similar) {
             case LABEL -> !name.startsWith(Option.LABEL.name());
             case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
-            case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME ->
+            case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME, CIPHER_DIRECTORY ->
                 similar.name().startsWith(name + "_");
             default -> false;
         };

@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.aead;
 
+import io.dunlin.vxlan.host.NativeCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -53,9 +54,6 @@ public final class AeadEngines {
 
     /** A native engine is only an optimization, so one that cannot be linked counts as missing. */
     static Probe probeNative(String name, Supplier<Probe> probe) {
-        if (Runtime.version().feature() < 21) { // The agent also runs on Java 17.
-            return new Probe.Missing(name, "needs Java 21");
-        }
         try {
             return probe.get();
         } catch (IllegalCallerException | NoSuchElementException | LinkageError e) {
@@ -64,8 +62,7 @@ public final class AeadEngines {
                     name,
                     module.isNativeAccessEnabled()
                             ? "cannot be linked: " + Objects.requireNonNullElse(e.getCause(), e)
-                            : "native access is not enabled: start java with --enable-native-access="
-                                    + Objects.requireNonNullElse(module.getName(), "ALL-UNNAMED"));
+                            : NativeCalls.describeMissingAccess(module.getName()));
         }
     }
 

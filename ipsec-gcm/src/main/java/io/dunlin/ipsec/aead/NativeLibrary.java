@@ -23,6 +23,14 @@ final class NativeLibrary {
      */
     private static final Linker.Option CRITICAL = critical();
 
+    /**
+     * The signature for any function with at most six integer or pointer parameters. The JVM generates about a dozen
+     * classes for each signature, and a function ignores surplus registers (System V ABI for x86-64 section 3.2.3,
+     * AAPCS64 section 6.8).
+     */
+    private static final FunctionDescriptor REGISTERS =
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
+
     private final SymbolLookup symbols;
 
     private NativeLibrary(SymbolLookup symbols) {
@@ -59,22 +67,26 @@ final class NativeLibrary {
         return symbols.find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name));
     }
 
-    /**
-     * Calls a set-up function with at most two integer or pointer parameters, the second of which is zero. Cast an
-     * {@code int} result. All such calls share one signature, because the JVM generates about a dozen classes for each
-     * signature, and a function ignores surplus registers (System V ABI for x86-64 section 3.2.3, AAPCS64 section 6.8).
-     */
-    long call(String name, long argument) {
-        MethodHandle function = link(name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
+    /** Calls a set-up function with at most three integer or pointer parameters. Cast an {@code int} result. */
+    long call(String name, long first, long second, long third) {
+        return call(LINKER.downcallHandle(find(name), REGISTERS), first, second, third);
+    }
+
+    static long call(MethodHandle function, long first, long second, long third) {
         try {
-            return (long) function.invokeExact(argument, 0L);
+            return (long) function.invokeExact(first, second, third, 0L, 0L, 0L);
         } catch (Throwable t) {
             throw unexpected(t);
         }
     }
 
-    MethodHandle link(String name, FunctionDescriptor type) {
-        return LINKER.downcallHandle(find(name), type);
+    long call(String name, long argument) {
+        return call(name, argument, 0, 0);
+    }
+
+    /** Returns a critical downcall that takes six {@code long} values, and returns a {@code long}. */
+    static MethodHandle linkCritical(long function) {
+        return linkCritical(MemorySegment.ofAddress(function), REGISTERS);
     }
 
     /**

@@ -6,8 +6,6 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Poller;
-import io.dunlin.vxlan.io.linux.EpollPoller;
 import io.dunlin.vxlan.io.linux.InterfaceRoutes;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
@@ -25,7 +23,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
-final class LinuxPlatform implements Platform {
+final class LinuxPlatform extends NativeUnderlayPlatform {
     private static final PrintableLog LOG = PrintableLog.of(LinuxPlatform.class);
     private static final int MAX_WORKERS = 4;
 
@@ -34,11 +32,6 @@ final class LinuxPlatform implements Platform {
 
     private static final List<Cidr> MULTICAST_ROUTES =
             List.of(Cidr.parse("224.0.0.0/4"), Cidr.parse("255.255.255.255/32"));
-
-    @Override
-    public Poller openPoller() throws IOException {
-        return EpollPoller.open();
-    }
 
     @Override
     public int workers() {
@@ -51,12 +44,6 @@ final class LinuxPlatform implements Platform {
      */
     static int workersFor(int cores) {
         return Math.clamp(cores / 2, 1, MAX_WORKERS);
-    }
-
-    @Override
-    public List<LinuxUdpSocket> openSockets(IpAddress address, int port, int workers, boolean offloads)
-            throws IOException {
-        return LinuxUdpSocket.openSharing(address, port, LinuxUdpSocket.DEFAULT_SOURCE_PORTS, offloads, workers);
     }
 
     @Override
@@ -228,20 +215,5 @@ final class LinuxPlatform implements Platform {
         return place instanceof EndpointSpec.Place.InMemory
                 ? NamespaceInfo.NONE
                 : callInNamespace(place, () -> NamespaceInfo.read(List.of(ignoredDevice)));
-    }
-
-    @Override
-    public int underlayMtu(IpAddress address) throws IOException {
-        return PortablePlatform.interfaceMtu(address);
-    }
-
-    @Override
-    public int pathMtu(IpAddress localAddress, IpAddress peer) throws IOException {
-        return LinuxUdpSocket.pathMtu(localAddress, peer);
-    }
-
-    @Override
-    public String remark() {
-        return "";
     }
 }

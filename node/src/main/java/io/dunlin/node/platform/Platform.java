@@ -8,6 +8,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.vxlan.host.JdkModule;
+import io.dunlin.vxlan.host.NativeCalls;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -37,18 +38,22 @@ public interface Platform {
         if (gossip != null && gossip.keyRing() != null) {
             JdkModule.ELLIPTIC_CURVES.require("the key exchange");
         }
-        String unavailableReason = Linux.unavailableReason().orElse("");
+        String unavailableReason = NativeCalls.unavailableReason().orElse("");
         return switch (config.socket()) {
             case PORTABLE -> new PortablePlatform("as configured");
-            case AUTO -> unavailableReason.isEmpty() ? new LinuxPlatform() : new PortablePlatform(unavailableReason);
+            case AUTO -> unavailableReason.isEmpty() ? linux() : new PortablePlatform(unavailableReason);
             case LINUX -> {
                 if (!unavailableReason.isEmpty()) {
                     throw new IOException(
                             "node \"" + config.name() + "\": the Linux socket is not available: " + unavailableReason);
                 }
-                yield new LinuxPlatform();
+                yield linux();
             }
         };
+    }
+
+    private static Platform linux() {
+        return Linux.isAvailable() ? new LinuxPlatform() : new NativeUnderlayPlatform();
     }
 
     /**

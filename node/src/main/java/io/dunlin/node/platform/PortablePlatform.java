@@ -63,7 +63,8 @@ class PortablePlatform implements Platform {
     }
 
     @Override
-    public PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads) {
+    public PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads)
+            throws IOException {
         throw new IllegalArgumentException(
                 "endpoint \"" + endpoint.name() + "\" needs a TUN device, but this node uses the portable socket ("
                         + remark + "): make the endpoint inMemory()");
@@ -71,7 +72,7 @@ class PortablePlatform implements Platform {
 
     /** Returns null. This platform spends most of its time in system calls, so a warm-up does not help. */
     @Override
-    public @Nullable Loop openLoop(IpAddress address, boolean offloads) {
+    public @Nullable Loop openLoop(IpAddress address, boolean offloads) throws IOException {
         return null;
     }
 
@@ -82,10 +83,6 @@ class PortablePlatform implements Platform {
 
     @Override
     public int underlayMtu(IpAddress address) throws IOException {
-        return interfaceMtu(address);
-    }
-
-    static int interfaceMtu(IpAddress address) throws IOException {
         InetAddress given = address.toInetAddress();
         // All of 127.0.0.0/8 is local (RFC 1122 section 3.2.1.3), but the loopback interface lists only one address.
         InetAddress listed = given.isLoopbackAddress() ? InetAddress.getLoopbackAddress() : given;

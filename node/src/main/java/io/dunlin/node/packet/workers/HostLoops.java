@@ -3,6 +3,7 @@ package io.dunlin.node.packet.workers;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class HostLoops implements AutoCloseable {
      */
     public synchronized EventLoop forTcpPorts(String ingress) throws IOException {
         DataPath path = Devices.pathOf(ingress, dataPaths.all());
-        if (!path.isNative()) {
+        if (!canServeTcp(path)) {
             return hostSockets();
         }
         WorkerLoop loop = workerLoops.get(path);
@@ -50,9 +51,14 @@ public final class HostLoops implements AutoCloseable {
 
     /** Starts a loop of the same kind as {@link #forTcpPorts} on a thread of its own. The caller must close it. */
     public EventLoop startForWarmUp() throws IOException {
-        return dataPaths.all().getFirst().isNative()
+        return canServeTcp(dataPaths.all().getFirst())
                 ? WorkerLoop.standalone("warm-up", env.nanoClock(), env.errors())
                 : HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, env.nanoClock(), env.errors());
+    }
+
+    /** Java 17 has a native UDP socket, but could lose the error that a TCP socket reports only once. */
+    private static boolean canServeTcp(DataPath path) {
+        return path.isNative() && Linux.isAvailable();
     }
 
     @Override

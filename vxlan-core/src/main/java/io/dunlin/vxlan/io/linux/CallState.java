@@ -1,10 +1,7 @@
 package io.dunlin.vxlan.io.linux;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 
 /**
@@ -17,10 +14,8 @@ import java.lang.foreign.ValueLayout;
 final class CallState {
     static final String ERRNO = "errno";
 
-    private static final StructLayout LAYOUT = Linker.Option.captureStateLayout();
-    private static final long ERRNO_AT = LAYOUT.byteOffset(PathElement.groupElement(ERRNO));
-
-    private final MemorySegment memory = Arena.ofAuto().allocate(LAYOUT);
+    /** On Linux, the captured state has no other field than {@code errno}. */
+    private final MemorySegment memory = Arena.ofAuto().allocate(ValueLayout.JAVA_INT);
 
     /** Returns the segment to pass as the first argument of a downcall handle. */
     MemorySegment memory() {
@@ -34,6 +29,6 @@ final class CallState {
      */
     int orError(int result) {
         int failed = result >> (Integer.SIZE - 1);
-        return failed & -memory.get(ValueLayout.JAVA_INT, ERRNO_AT) | ~failed & result;
+        return failed & -memory.get(ValueLayout.JAVA_INT, 0) | ~failed & result;
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.host.NativeCalls;
+
 /** The epoll(7) calls, and the layout of {@code struct epoll_event}. */
 final class EpollCalls {
     static final int EPOLL_CLOEXEC = 0x8_0000;
@@ -13,7 +15,7 @@ final class EpollCalls {
 
     // struct epoll_event { uint32_t events; uint64_t data; } is packed only on x86-64 (linux/eventpoll.h,
     // EPOLL_PACKED).
-    private static final boolean PACKED = Linux.isX86(System.getProperty("os.arch"));
+    private static final boolean PACKED = NativeCalls.isX86(System.getProperty("os.arch"));
     /** The size of a {@code struct epoll_event}, in bytes. */
     static final int EVENT_SIZE = PACKED ? 12 : 16;
     /** The offset of the {@code data} field. The {@code events} field is at offset 0. */

@@ -2,6 +2,7 @@ package io.dunlin.vxlan.io.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.host.NativeCalls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,13 +17,13 @@ class LinuxTest {
 
     @Test
     void saysWhyItIsNotAvailable() {
-        assertThat(Linux.unavailableReason("Mac OS X", "aarch64", true, null))
+        assertThat(NativeCalls.unavailableReason("Mac OS X", "aarch64", true, null))
                 .hasValue("the operating system is Mac OS X, not Linux");
-        assertThat(Linux.unavailableReason("Linux", "riscv64", true, null))
+        assertThat(NativeCalls.unavailableReason("Linux", "riscv64", true, null))
                 .hasValue("the processor architecture is riscv64, not x86-64 or aarch64");
-        assertThat(Linux.unavailableReason("Linux", "aarch64", false, null))
+        assertThat(NativeCalls.unavailableReason("Linux", "aarch64", false, null))
                 .hasValue("native access is not enabled: start java with --enable-native-access=ALL-UNNAMED");
-        assertThat(Linux.unavailableReason("Linux", "amd64", false, "io.dunlin.vxlan"))
+        assertThat(NativeCalls.unavailableReason("Linux", "amd64", false, "io.dunlin.vxlan"))
                 .hasValue("native access is not enabled: start java with --enable-native-access=io.dunlin.vxlan");
     }
 }
