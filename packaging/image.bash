@@ -11,9 +11,9 @@ cp -al "$staged/program" "$root/usr/lib/dunlin"
 add_native "$root"/usr/lib/dunlin/java/{bin/java,lib/*.so,lib/server/libjvm.so}
 install -D -m 755 "$(command -v dash)" "$root/bin/sh"
 add_licence "$(command -v dash)"
-# OpenSSL encrypts faster than the JDK.
-libcrypto=$(ldconfig -p | sed -n 's/.*libcrypto\.so\.3 .* => //p' | head -n 1)
-[ -z "$libcrypto" ] || add_native "$libcrypto"
+for engine in $(find_ipsec_mb) $(find_library 'libcrypto\.so\.[34]'); do
+    add_native "$engine"
+done
 install -D -m 644 -t "$root/usr/share/doc/dunlin" "$home"/{LICENSE,NOTICE}
 install -D -m 644 -t "$root/usr/share/common-licenses" /usr/share/common-licenses/{GPL-2,LGPL-2.1} # the copyright files refer to these
 echo 'root:x:0:0:root:/:/bin/sh' >"$root/etc/passwd"

@@ -34,6 +34,17 @@ add_native() {
     done
 }
 
+# Prints the path of the newest installed library whose name matches the pattern, if there is one.
+find_library() { # PATTERN
+    PATH=$PATH:/sbin ldconfig -p | sed -n "s/^\s$1 .* => //p" | sed -n 1p
+}
+
+# Prints the path of ipsec-mb, the fastest cipher engine. It exists only for x86-64.
+find_ipsec_mb() {
+    find_library 'libIPSec_MB\.so\.[12]' | grep . || [ "$architecture" != amd64 ] ||
+        echo "warning: the image lacks ipsec-mb, so it may encrypt more slowly: install libipsec-mb2 or libipsec-mb1" >&2
+}
+
 # Copies the license that must accompany a system file. Debian packages list paths with or without /usr.
 add_licence() {
     local package copyright

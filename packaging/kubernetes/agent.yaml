@@ -41,4 +41,5 @@ spec:
             - {name: DUNLIN_KEY_FILE, value: /etc/dunlin/cluster.key}
             - {name: DUNLIN_JOIN, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['dunlin/join']"}}}
             - {name: DUNLIN_WAIT, value: 2m} # CoreDNS may cache an obsolete answer for 30 s.
+            - {name: DUNLIN_CIPHER_DIRECTORY, value: /dunlin}
             - {name: DUNLIN_STATUS_PORT, value: "7947"}
