@@ -1,1 +1,1 @@
-"""The parts of benchmarks/lab/results: the figures with their targets, the run that measures them, and the page."""
+"""The parts of benchmarks/lab/results: the figures, the run that measures them, and the page."""

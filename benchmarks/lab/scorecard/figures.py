@@ -9,16 +9,6 @@ Series = dict[tuple[str, str], dict[int, float]]  # the value of each round, by 
 
 
 @dataclasses.dataclass(frozen=True)
-class Target:
-    limit: float
-    is_maximum: bool
-    adr: int  # the number of the decision record that explains what limits the figure
-
-    def is_met(self, value: float) -> bool:
-        return value <= self.limit if self.is_maximum else value >= self.limit
-
-
-@dataclasses.dataclass(frozen=True)
 class Figure:
     """One line of a table. In each round, the way is divided by the baseline, unless the baseline is subtracted or absent."""
 
@@ -26,11 +16,12 @@ class Figure:
     row: str
     way: str
     baseline: str | None
-    target: Target | None = None
+    limit: str = ""  # what limits the figure, as far as it is known
+    adr: int = 0  # the number of the decision record that explains it
     subtracts: bool = False
 
     def values(self, series: Series) -> list[float]:
-        """Returns the value of each round that the target applies to."""
+        """Returns the value of each round."""
         own = rounds_of(series, self.row, self.way)
         if self.baseline is None:
             return list(own.values())
@@ -42,12 +33,16 @@ class Figure:
 
 @dataclasses.dataclass(frozen=True)
 class Part:
-    """One benchmark of the run, and its table."""
+    """One benchmark of the run, and its tables."""
 
     name: str  # of the script in benchmarks/lab
     options: str
     minutes: float  # on a slow machine with two cores
-    figures: list[Figure]
+    tables: dict[str, list[Figure]]  # by the name of their section of the page
+
+    @property
+    def figures(self) -> list[Figure]:
+        return [figure for table in self.tables.values() for figure in table]
 
 
 def rounds_of(series: Series, row: str, way: str) -> dict[int, float]:

@@ -1,4 +1,4 @@
-"""Writes a run into the marked sections of RESULTS.md. Only this module decides whether a target is missed."""
+"""Writes a run into the marked sections of RESULTS.md."""
 
 import pathlib
 import re
@@ -6,8 +6,8 @@ import statistics
 
 from comparison.report import NOISE_LIMIT, figure as rounded
 
-from .figures import Figure, Part, Record, Series, series_of
-from .targets import PARTS, ROUNDS
+from .figures import Figure, Record, series_of
+from .parts import PARTS
 
 ADRS = pathlib.Path(__file__).resolve().parents[3] / "docs/adr"
 
@@ -16,7 +16,9 @@ def render(page: str, conditions: Record, records: dict[str, Record]) -> str:
     """Returns the page with new contents in all its generated sections."""
     page = replace_section(page, "run", summary(conditions, records))
     for part in PARTS:
-        page = replace_section(page, part.name, table(part, series_of(records[part.name])))
+        shown: set[tuple[str, str]] = set()
+        for name, figures in part.tables.items():
+            page = replace_section(page, name, table(figures, records[part.name], shown))
     return page
 
 
@@ -29,22 +31,20 @@ def replace_section(page: str, name: str, content: str) -> str:
 
 
 def summary(conditions: Record, records: dict[str, Record]) -> str:
-    verdicts = [is_missed(figure, series_of(records[part.name])) for part in PARTS for figure in part.figures if figure.target]
     noise = statistics.median(sample["noise"] for row in records["compare"]["rows"] for each in row["samples"].values() for sample in each)
     machine = conditions["machine"]
     return "\n".join([
-        f"**This run misses {sum(verdicts)} of its {len(verdicts)} targets.**",
-        "",
         f"- Commit `{conditions['commit']}`, measured on {conditions['date']}",
         f"- {machine['processor']}, {machine['cores']} cores, Linux {machine['linux']}, {conditions['jdk']}",
+        f"- Unless a table names others, nodes run on that JDK, and encrypt with {conditions['cipher']}",
         f"- {', '.join(conditions['peers'])}",
         f"- During `compare`, other processes and the hypervisor took {noise * 100:.0f} % of a core (median)"
         + (". **The machine was busy, so the figures are unreliable.**" if noise > NOISE_LIMIT else ""),
     ])
 
 
-def table(part: Part, series: Series) -> str:
-    shown: set[tuple[str, str]] = set()
+def table(figures: list[Figure], record: Record, shown: set[tuple[str, str]]) -> str:
+    series = series_of(record)
 
     def measured(row: str, way: str) -> str:
         """Gives each figure only once, although several lines may compare it."""
@@ -53,36 +53,28 @@ def table(part: Part, series: Series) -> str:
         shown.add((row, way))
         return spread(list(series[row, way].values()))
 
-    lines = ["| Measurement | Dunlin | Baseline | Ratio, or added | Target | Result |", "|---|---|---|---|---|---|"]
-    for figure in part.figures:
+    lines = ["| Measurement | Dunlin | Baseline | Ratio, or added | What limits it |", "|---|---|---|---|---|"]
+    for figure in figures:
         values = figure.values(series)
-        label = figure.label + ("" if len(values) in (1, ROUNDS) else f" ({len(values)} rounds)")
-        judged = spread(values, figure)
-        cells = [measured(figure.row, figure.way), measured(figure.row, figure.baseline), judged] if figure.baseline else [judged, "", ""]
-        lines.append("| " + " | ".join([label, *cells, *verdict(figure, series)]) + " |")
-    return "\n".join(lines)
+        result = spread(values, figure)
+        cells = [measured(figure.row, figure.way), measured(figure.row, figure.baseline), result] if figure.baseline else [result, "", ""]
+        lines.append("| " + " | ".join([figure.label, *cells, limit(figure)]) + " |")
+    return "\n".join([*lines, *setups(figures, record)])
 
 
-def spread(values: list[float], judged: Figure | None = None) -> str:
-    """Formats a median with its range. A median that a figure's target applies to is never rounded across that target."""
+def spread(values: list[float], result: Figure | None = None) -> str:
+    """Formats a median with its range, in bold if it is the result of a figure."""
     median = statistics.median(values)
-    text, digits = rounded(median), 3
-    while judged and judged.target and judged.target.is_met(float(text.replace(",", ""))) != judged.target.is_met(median):
-        text, digits = f"{median:.{digits}f}", digits + 1
-    if judged:
-        text = f"**{'+' if judged.subtracts and median >= 0 else ''}{text}**"
+    text = f"**{'+' if result.subtracts and median >= 0 else ''}{rounded(median)}**" if result else rounded(median)
     return text if len(values) == 1 else f"{text} ({rounded(min(values))} to {rounded(max(values))})"
 
 
-def is_missed(figure: Figure, series: Series) -> bool:
-    return figure.target is not None and not figure.target.is_met(statistics.median(figure.values(series)))
+def limit(figure: Figure) -> str:
+    return f"[{figure.limit}](../docs/adr/{next(ADRS.glob(f'{figure.adr:04}-*.md')).name})" if figure.adr else figure.limit
 
 
-def verdict(figure: Figure, series: Series) -> tuple[str, str]:
-    """Returns the cells of the target and of the result."""
-    target = figure.target
-    if target is None:
-        return "", ""
-    adr = next(ADRS.glob(f"{target.adr:04}-*.md"), ADRS / "README.md")
-    result = f"**missed** ([why](../docs/adr/{adr.name}))" if is_missed(figure, series) else "met"
-    return f"{'≤' if target.is_maximum else '≥'} {'+' if figure.subtracts else ''}{target.limit:g}", result
+def setups(figures: list[Figure], record: Record) -> list[str]:
+    """Returns the lines that name the JDKs and the engines that the benchmark has seen in use."""
+    seen = {sample["way"]: sample["setup"] for sample in record.get("samples", []) if "setup" in sample}
+    names = dict.fromkeys(seen[figure.way] for figure in figures if figure.way in seen)
+    return ["", f"Dunlin ran with: {'; '.join(names)}."] if names else []

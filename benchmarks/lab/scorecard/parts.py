@@ -1,0 +1,64 @@
+"""The benchmarks of a run in their order, and the figures that each contributes."""
+
+from .figures import Figure, Part
+
+ROUNDS = 5
+BRIEFLY = f"--rounds {ROUNDS} --secs 1"
+LOADS = {"stream": "One stream, Gbit/s", "kafka-produce": "Kafka's producer, records/s", "kafka-consume": "Kafka's consumer, records/s",
+         "grpc": "gRPC, 32 at a time, calls/s", "grpc-serial": "gRPC, one at a time, calls/s", "jetty": "Jetty, requests/s",
+         "round-trip": "Round trip of 64 bytes, µs"}
+LIMITS = {"stream": ("A cipher call for each packet", 16), "kafka-consume": ("One fetch at a time", 71),
+          "grpc": ("Context switches in gRPC", 71), "round-trip": ("Two system calls for each read", 71)}
+
+PARTS = [
+    Part("tls", f"--rounds 11 --warm-up 480 --rows {','.join(LOADS)}", 13, {
+        "sidecars": [Figure(label, row, "agent", "sidecars", *LIMITS.get(row, ("", 0))) for row, label in LOADS.items()],
+        "tls": [Figure(label, row, "agent", "tls") for row, label in LOADS.items()],
+        "wireguard-go": [Figure(label, row, "agent", "wireguard-go") for row, label in LOADS.items()],
+        "engines": [
+            Figure("With ipsec-mb, Gbit/s", "stream", "agent-ipsec-mb", "agent"),
+            Figure("With the JDK's cipher", "stream", "agent-jdk", "agent", "Set-up and copies for each packet", 16),
+            Figure("On Java 21", "stream", "agent-21", "agent"),
+            Figure("On Java 17", "stream", "agent-17", "agent", "An older linker", 66),
+        ],
+    }),
+    Part("agent", f"{BRIEFLY} --warm-up 10 --rows stream,host-stream,host-connect", 2, {"agent": [
+        Figure("One overlay stream against TUN devices, Gbit/s", "stream", "agent", "device"),
+        Figure("One host stream, Gbit/s", "host-stream", "agent", "plain"),
+        Figure("New host connections, thousand/s", "host-connect", "agent", "plain", "Not profiled"),
+    ]}),
+    Part("compare", BRIEFLY, 7, {"compare": [
+        Figure("Redis, encrypted, against Docker's VXLAN, requests/s", "redis uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
+        Figure("nginx, likewise, requests/s", "nginx uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
+        Figure("pgbench, likewise, transactions/s", "pgbench uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
+        Figure("One stream over an emulated cable, Gbit/s", "tcp1 wire", "dunlin", "kernel", "System calls and wake-ups of TUN devices", 35),
+        Figure("One stream with 1,500-byte packets, Gbit/s", "tcp1 cut", "dunlin", "kernel", "System calls and wake-ups of TUN devices", 35),
+        Figure("One stream with all offloads, Gbit/s", "tcp1 uncut", "dunlin", "kernel", "The kernel never segments here"),
+        Figure("64-byte UDP packets/s", "sendto1 uncut", "dunlin", "kernel"),
+        Figure("Round trip of 64 bytes, µs", "rtt1 uncut", "dunlin", "kernel", "A wake-up on each node", 35),
+        Figure("One encrypted stream against wireguard-go, Gbit/s", "tcp1 uncut", "dunlin-encrypted", "wireguard-go", "Time in the kernel", 16),
+        Figure("One relayed stream against Nebula, Gbit/s", "tcp1 uncut", "dunlin-relayed", "nebula-relayed"),
+        Figure("Resident memory of a node after a stream, MB", "tcp1 uncut memory", "dunlin", None, "The JVM and its compilers", 13),
+        Figure("The same with encryption, against wireguard-go, MB", "tcp1 uncut memory", "dunlin-encrypted", "wireguard-go"),
+    ]}),
+    Part("mesh", f"{BRIEFLY} --warm-up 8 --rows requests,connections,stream,download,latency", 3, {"mesh": [
+        Figure("Requests on 64 connections, thousand/s", "requests", "mesh", "haproxy", "A system call for each response", 55),
+        Figure("New connections, thousand/s", "connections", "mesh", "haproxy"),
+        Figure("One upload, Gbit/s", "stream", "mesh", "haproxy"),
+        Figure("One download, Gbit/s", "download", "mesh", "haproxy"),
+        Figure("Latency against a direct overlay connection, µs", "latency", "mesh", "direct", subtracts=True),
+    ]}),
+    Part("services", f"{BRIEFLY} --warm-up 4", 1.5, {"services": [
+        Figure("One stream, Gbit/s", "stream", "vip", "direct"),
+        Figure("New connections, thousand/s", "connections", "vip", "direct", "Time in the kernel", 21),
+        Figure("The same against HAProxy as a workload", "connections", "vip", "haproxy", "Time in the kernel", 21),
+        Figure("The same against HAProxy in the client's namespace", "connections", "vip", "haproxy-client", "Time in the kernel", 21),
+    ]}),
+    Part("sockets", f"{BRIEFLY} --warm-up 20", 4, {"sockets": [
+        Figure("One stream, Gbit/s", "stream", "sockets", "device"),
+        Figure("The same against slirp4netns", "stream", "sockets", "slirp4netns"),
+        Figure("One stream with user-space sockets at both ends, Gbit/s", "stream", "both", "device"),
+        Figure("Round trip of 64 bytes, µs", "answers", "sockets", "device"),
+        Figure("New connections, thousand/s", "connections", "sockets", "device"),
+    ]}),
+]
