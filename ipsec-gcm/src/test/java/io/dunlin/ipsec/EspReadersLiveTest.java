@@ -64,7 +64,7 @@ class EspReadersLiveTest {
         var sealed = scapy("seal", key, upper, payloads);
         var sa = new InboundSa(SPI, saKey(key), !upper.equals(NOT_EXTENDED), false, 4032);
         if (firstOf(upper) > 1) {
-            assertThat(sa.accept(firstOf(upper) - 1)).isTrue();
+            sa.accept(new long[] {firstOf(upper) - 1}, 1);
         }
         var opened = new ArrayList<String>();
         try (var arena = Arena.ofConfined();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -46,7 +47,7 @@ class ReplayWindowTest {
 
     @Property(tries = 500)
     void matchesASetOfAllReceivedNumbers(@ForAll("firsts") long first, @ForAll("steps") List<Long> steps) {
-        for (int size : new int[] {64, 192, 4032}) {
+        for (int size : new int[] {64, 192, 4032, 32_704}) {
             var window = new ReplayWindow(first, size);
             var model = new Model(first, size);
             for (long step : steps) {
@@ -77,9 +78,28 @@ class ReplayWindowTest {
         return Arbitraries.frequencyOf(
                         Tuple.of(10, Arbitraries.longs().between(-70, 70)),
                         Tuple.of(3, Arbitraries.longs().between(-4100, 4100)),
+                        Tuple.of(1, Arbitraries.longs().between(-40_000, 20_000)),
                         Tuple.of(1, Arbitraries.of(1L << 31, 1L << 32, 1L << 40, 1L << 62, -1L << 33)))
                 .list()
                 .ofMaxSize(400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 63, 64, 4095, 4096, 100_000})
+    void growsOnlyToRememberTheNumberOfALatePacket(int late) {
+        int size = 524_224;
+        var window = new ReplayWindow(1, size);
+        LongStream.range(1, late).forEach(window::accept);
+        assertThat(window.bytes()).isEqualTo(512);
+        assertThat(LongStream.range(0, late).filter(window::isNew)).isEmpty();
+
+        LongStream.range(late + 1L, (long) late + size).forEach(window::accept);
+        assertThat(LongStream.range(0, (long) late + size).filter(window::isNew))
+                .containsExactly((long) late);
+
+        window.accept(Long.MAX_VALUE);
+        assertThat(window.isNew(late)).isFalse();
+        assertThat(window.bytes()).isEqualTo(65_536);
     }
 
     @Test

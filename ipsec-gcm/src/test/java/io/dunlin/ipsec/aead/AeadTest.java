@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -244,5 +245,11 @@ class AeadTest {
         assertThat(probe)
                 .isEqualTo(new AeadEngines.Probe.Missing(
                         "OpenSSL", "cannot be linked: java.lang.UnsupportedOperationException: no linker"));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "openssl", matches = ".+", disabledReason = "no version is asked for: -Dopenssl=4")
+    void findsTheOpensslThatIsAskedFor() {
+        assertThat(AeadEngines.load("openssl").name()).startsWith("OpenSSL " + System.getProperty("openssl"));
     }
 }

@@ -8,12 +8,14 @@ import static io.dunlin.node.packet.path.TwoNodes.VNI;
 import static io.dunlin.node.packet.path.TwoNodes.datagram;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,26 @@ class DroppedEncryptedPacketsTest {
         assertThat(west.arrived("web")).hasSize(1);
         nodes.westReceives(datagram);
         nodes.assertWestDropped(DropReason.ESP_REPLAYED);
+    }
+
+    @Test
+    void dropsTheReplaysInABatchThatMixesAssociations() {
+        List<Integer> spis = List.of(0x8000_0041, 0x8000_0042, 0xc000_0041);
+        west.esp.adopt(
+                new SecurityAssociations(
+                        List.of(),
+                        spis.stream()
+                                .map(spi ->
+                                        new SecurityAssociations.Inbound(eastHost.address(), Associations.inbound(spi)))
+                                .toList()),
+                Associations.jdk());
+        for (int sender : new int[] {0, 1, 0, 2, 1, 1, 2}) { // Each packet has the sequence number 1.
+            westHost.deliver(eastHost.address(), sealed(Associations.outbound(spis.get(sender)), datagram(VNI)));
+        }
+        west.receive();
+
+        assertThat(west.arrived("web")).hasSize(3);
+        assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.ESP_REPLAYED, 4L));
     }
 
     @Test

@@ -76,7 +76,7 @@ class MixedJdksNamespaceTest {
         }
     }
 
-    private static Jdk installed(int feature) {
+    static Jdk installed(int feature) {
         String variable = "JAVA" + feature + "_HOME";
         String home = System.getenv().getOrDefault(variable, "");
         assumeTrue(
