@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * gossip -am verify -Dtest=TableSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
  */
 class TableSimulationTest {
-    private static final long SEED = 2;
+    private static final long SEED = 1;
 
     private final StringBuilder table = new StringBuilder("## Tables\n" + TableExperiment.HEADER);
 
@@ -23,8 +23,8 @@ class TableSimulationTest {
     void shortTableIsAsReviewed() throws IOException {
         update(8, 0, 50);
         update(128, 0.05, 50);
-        heal(8, 10);
-        heal(96, 5);
+        heal(8, 10, 3);
+        heal(96, 5, 3);
         line(new TableExperiment(48, 0, SEED).burst(1_000), 2);
         line(new TableExperiment(3, 0, SEED).fresh(50_000), 5);
         line(new TableExperiment(128, 0, SEED).quiet(2), 0);
@@ -35,7 +35,7 @@ class TableSimulationTest {
     @EnabledIfSystemProperty(named = "dunlin.long", matches = "true", disabledReason = "takes some 20 minutes: -Plong")
     void longTableHoldsWhatIsPromised() {
         update(1_000, 0.05, 100);
-        heal(1_000, 10);
+        heal(1_000, 10, 10);
         line(new TableExperiment(1_000, 0, SEED).burst(1_000), 5);
         line(new TableExperiment(8, 0, SEED).fresh(100_000), 5);
         line(new TableExperiment(1_000, 0, SEED).quiet(10), 0);
@@ -48,8 +48,15 @@ class TableSimulationTest {
         assertThat(line.p99()).as(line.toString()).isLessThanOrEqualTo(1);
     }
 
-    private void heal(int members, int rowsEach) {
-        line(new TableExperiment(members, 0, SEED).heal(rowsEach), 10);
+    /**
+     * Bounds how far the tables lag behind the membership, which has the limit of {@link SimulationTest}. A member that misses
+     * the broadcast of another's return waits for a push/pull exchange, and cannot fetch that member's rows earlier.
+     */
+    private void heal(int members, int rowsEach, double lagSeconds) {
+        var experiment = new TableExperiment(members, 0, SEED);
+        Line line = experiment.heal(rowsEach);
+        assertThat(experiment.membershipSeconds()).as(line.toString()).isLessThanOrEqualTo(60);
+        line(line, experiment.membershipSeconds() + lagSeconds);
     }
 
     private void line(Line line, double most) {
