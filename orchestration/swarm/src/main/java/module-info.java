@@ -13,6 +13,7 @@ module io.dunlin.swarm {
             io.dunlin.runners;
     exports io.dunlin.swarm.overlay to
             io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.runners;
     exports io.dunlin.swarm.service to
             io.dunlin.daemon;

@@ -33,6 +33,7 @@ import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.swarm.overlay.PlaintextNetworkException;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -299,9 +300,9 @@ public final class Member implements Closeable {
                 throw new BadInput(e);
             }
             String message = OneLine.of(e);
-            boolean isKnownAsEncrypted = node.pools().networks().stream()
-                    .anyMatch(each -> each.name().equalsIgnoreCase(name) && each.isEncrypted());
-            boolean isPlaintext = own.isEncrypted() && !isKnownAsEncrypted && message.contains("encrypted");
+            boolean isKnownAsPlaintext = node.pools().networks().stream()
+                            .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
+            boolean isPlaintext = e instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
             throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
         }
     }

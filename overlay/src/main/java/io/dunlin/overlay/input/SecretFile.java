@@ -75,9 +75,9 @@ public final class SecretFile {
      * not rejected, since the administrator may have intended this.
      */
     public static Optional<String> warning(Path file) {
-        Optional<String> stranger = FileOwner.stranger(file);
-        if (stranger.isPresent() && SecretAccess.mountOf(file) == SecretAccess.Mount.WRITABLE) {
-            return Optional.of("key file " + file + " belongs to user " + stranger.get()
+        Optional<String> otherOwner = FileOwner.stranger(file);
+        if (otherOwner.isPresent() && SecretAccess.mountOf(file) == SecretAccess.Mount.WRITABLE) {
+            return Optional.of("key file " + file + " belongs to user " + otherOwner.get()
                     + ", who can read and change the key: chown " + System.getProperty("user.name") + " " + file);
         }
         try {

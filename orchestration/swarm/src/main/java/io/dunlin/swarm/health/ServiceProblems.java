@@ -145,7 +145,6 @@ final class ServiceProblems {
         if (updated.stream().anyMatch(task -> !task.isRunning() && nowMillis - task.sinceMillis() > STUCK.toMillis())) {
             return Optional.of("a new task has not started");
         }
-        return unplaced.map(
-                reason -> reason.contains("suitable") ? "a new task cannot be scheduled on any node" : reason);
+        return unplaced;
     }
 }

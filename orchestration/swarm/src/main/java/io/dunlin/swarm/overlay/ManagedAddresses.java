@@ -158,16 +158,18 @@ final class ManagedAddresses implements AddressAuthority {
                 .map(AddressPlan::subnet)
                 .map(IpamAddresses::cidr)
                 .toList();
+        boolean isPlaintext = requested.isEncrypted() && !entry.isEncrypted();
         boolean conflicts = requested.vni() != null && requested.vni().value() != entry.vni()
                 || !requested.subnets().isEmpty() && !new HashSet<>(requested.subnets()).equals(new HashSet<>(subnets))
-                || requested.isEncrypted() && !entry.isEncrypted();
+                || isPlaintext;
         if (conflicts) {
-            throw new IllegalStateException("network \"" + requested.name() + "\" of the swarm has VNI " + entry.vni()
+            String message = "network \"" + requested.name() + "\" of the swarm has VNI " + entry.vni()
                     + " and "
                     + subnets + (entry.isEncrypted() ? ", encrypted" : "") + ", but was requested with "
                     + (requested.vni() == null ? "" : "VNI " + requested.vni() + " and ") + requested.subnets()
                     + (requested.isEncrypted() ? ", encrypted" : "")
-                    + ": omit these settings, or create another network");
+                    + ": omit these settings, or create another network";
+            throw isPlaintext ? new PlaintextNetworkException(message) : new IllegalStateException(message);
         }
         int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
         return new NetworkSpec(
