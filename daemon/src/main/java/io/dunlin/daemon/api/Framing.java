@@ -21,7 +21,7 @@ interface Framing {
      * startup.
      */
     JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    // A large request may have longer values than a small one, but no more, because each takes memory.
+                    // Each token costs memory, so large requests have the same token limit as ordinary ones.
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxTokenCount(ControlServer.MAX_REQUEST_BYTES)
                             .build())

@@ -140,7 +140,7 @@ public final class Routing {
             return new ConnectRoute(false, destination, isBoundOnOverlay ? bound : null);
         }
         if (!isOverlay(destination.getAddress())) {
-            // Of 127.0.0.0/8, the overlay's stack has only one address, which no other address reaches.
+            // The overlay's stack has no IPv4 loopback address except 127.0.0.1, so the others are mapped to it.
             boolean isAlias = isIpv4 && !destination.getAddress().equals(IPV4_LOOPBACK);
             return new ConnectRoute(
                     true, isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
