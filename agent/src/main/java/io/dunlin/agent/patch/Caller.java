@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch;
 
+import java.util.List;
 import io.dunlin.agent.patch.bytecode.Patcher;
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
@@ -26,6 +27,10 @@ public final class Caller {
      */
     public static final StackWalker WALKER = StackWalker.getInstance(walkerOptions(), 12);
 
+    /** These packages act for their caller. Java 17 generates the classes of reflection in class loaders of their own. */
+    private static final List<String> INTERMEDIARIES =
+            List.of("io.dunlin.nio.", "io.dunlin.agent.sockets.", "jdk.internal.reflect.");
+
     private Caller() {}
 
     private static Set<Option> walkerOptions() {
@@ -42,16 +47,21 @@ public final class Caller {
      * counts too, because it works only with the JDK's own selector provider. Only a hook may call this.
      */
     public static boolean isAgent() {
-        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass));
+        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, List.of()));
     }
 
     /** Like {@link #isAgent()}, for an object of the agent that the JDK calls on behalf of someone else. */
     public static boolean isAgentBehindJdk() {
-        return WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null));
+        return WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
+    }
+
+    /** Like {@link #isAgent()}, but attributes a call from the agent's channels and sockets to their user. */
+    static boolean isNode() {
+        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, INTERMEDIARIES));
     }
 
     /** Ignores the frames up to the first one of the entry class, through which the JDK called the agent. */
-    private static boolean isAgent(Stream<StackFrame> stack, Predicate<Class<?>> isEntry) {
+    private static boolean isAgent(Stream<StackFrame> stack, Predicate<Class<?>> isEntry, List<String> skipped) {
         boolean inHook = true;
         for (Iterator<StackFrame> frames = stack.iterator(); frames.hasNext(); ) {
             Class<?> type = frames.next().getDeclaringClass();
@@ -60,10 +70,19 @@ public final class Caller {
                 inHook = !isEntry.test(type);
             } else if (loader == null && type.getName().equals("jdk.nio.Channels")) {
                 return true;
-            } else if (loader != null && !loader.equals(PLATFORM)) {
+            } else if (loader != null && !loader.equals(PLATFORM) && !isIn(skipped, type)) {
                 return loader.equals(AGENT) || loader instanceof IsolatedTls;
             }
         }
         return AGENT.equals(Thread.currentThread().getContextClassLoader());
+    }
+
+    private static boolean isIn(List<String> packages, Class<?> type) {
+        for (String prefix : packages) {
+            if (type.getName().startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

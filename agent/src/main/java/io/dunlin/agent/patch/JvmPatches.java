@@ -40,16 +40,17 @@ public final class JvmPatches {
      * @throws UnsupportedJdkException if this JDK lacks anything that a patch needs
      */
     public static JvmPatches prepare(Instrumentation instrumentation, PatchGroup... additional) {
+        JavaBase javaBase = new JavaBase(instrumentation);
+        var properties = new PropertyPatches(javaBase);
         List<PatchGroup> groups = new ArrayList<>(List.of(
                 new HostLookupPatches(),
-                new NamePatches(),
+                new NamePatches(properties),
                 new InterfacePatches(),
                 new ChannelPatches(),
-                new PropertyPatches(),
+                properties,
                 new ProviderPatches()));
         groups.addAll(List.of(additional));
 
-        JavaBase javaBase = new JavaBase(instrumentation);
         List<Patch> patches = new ArrayList<>();
         for (PatchGroup group : groups) {
             patches.addAll(group.prepare(javaBase));

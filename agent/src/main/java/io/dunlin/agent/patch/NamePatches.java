@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch;
 
+import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
@@ -43,6 +44,12 @@ final class NamePatches implements PatchGroup {
 
     private static final int ECHO_PORT = 7;
 
+    private final PropertyPatches properties;
+
+    NamePatches(PropertyPatches properties) {
+        this.properties = properties;
+    }
+
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
         return List.of(FORWARD, REVERSE, LOCAL_HOST, REACHABLE);
@@ -57,15 +64,19 @@ final class NamePatches implements PatchGroup {
                         values -> values[0] instanceof InetAddress address && overlay.contains(address)
                                 ? names.nameOf(address)
                                 : null,
-                LOCAL_HOST, values -> Caller.isAgent() ? null : names.localHost(),
+                LOCAL_HOST, values -> {
+                    properties.onLookup();
+                    return Caller.isAgent() ? null : names.localHost();
+                },
                 REACHABLE,
                         values -> isReachable(
                                 overlay, (InetAddress) values[0], (NetworkInterface) values[1], (int) values[2], (int)
                                         values[3]));
     }
 
-    private static InetAddress @Nullable [] forward(OverlayNames names, @Nullable String name)
+    private InetAddress @Nullable [] forward(OverlayNames names, @Nullable String name)
             throws UnknownHostException {
+        properties.onLookup();
         if (name == null) {
             return null;
         }
@@ -95,7 +106,7 @@ final class NamePatches implements PatchGroup {
             socket.connect(new InetSocketAddress(address, ECHO_PORT), Math.max(1, timeout));
             return true;
         } catch (ConnectException e) {
-            return String.valueOf(e.getMessage()).contains("refused");
+            return SocketError.ECONNREFUSED.isCauseOf(e);
         } catch (SocketTimeoutException | NoRouteToHostException e) {
             return false;
         }

@@ -67,8 +67,11 @@ final class OverlayNames {
      * @throws UnknownHostException if no address remains
      */
     static InetAddress[] inPreferredOrder(String name, List<InetAddress> addresses) throws UnknownHostException {
-        boolean ipv4Only = isIpv4Only();
-        boolean ipv6First = Boolean.getBoolean("java.net.preferIPv6Addresses");
+        return inOrder(name, addresses, isIpv4Only(), Boolean.getBoolean(AddressPreferences.IPV6_ADDRESSES));
+    }
+
+    static InetAddress[] inOrder(String name, List<InetAddress> addresses, boolean ipv4Only, boolean ipv6First)
+            throws UnknownHostException {
         List<InetAddress> preferred = new ArrayList<>();
         List<InetAddress> others = new ArrayList<>();
         for (InetAddress address : addresses) {

@@ -1,5 +1,10 @@
 package io.dunlin.agent.patch;
 
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
@@ -9,34 +14,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the system and security properties that the JDK reads once, and that no node can start without. If the application sets one
- * of them, the value is applied where the JDK allows that. Otherwise, a warning tells that it came too late.
+ * of them, its {@link LateProperties} apply the value. They patch the JDK only then, so other programs pay nothing for them. If a value
+ * cannot be applied, a warning says that it came too late.
  */
 final class PropertyPatches implements PatchGroup {
     private static final int JDK = Runtime.version().feature();
-    private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.";
+    private static final Set<String> READ_BY_FIRST_LOOKUP =
+            Set.of(AddressPreferences.IPV4_STACK, AddressPreferences.IPV6_ADDRESSES, HostsFile.PROPERTY);
     private static final Set<String> READ_BY_EVERY_NODE = Set.of(
-            "java.net.preferIPv4Stack",
-            "java.net.preferIPv6Addresses",
-            "jdk.net.hosts.file",
-            "java.security.egd",
+            SeedSource.SYSTEM_PROPERTY,
             "java.security.properties",
             "java.util.Arrays.useLegacyMergeSort",
             "jdk.includeInExceptions",
             "crypto.policy",
-            "securerandom.source",
+            SeedSource.SECURITY_PROPERTY,
             "jdk.crypto.disabledAlgorithms",
             "jdk.security.defaultKeySize",
             "jdk.security.provider.preferred",
             "java.nio.channels.spi.SelectorProvider");
 
     private static final Patch SET =
-            Patch.before("static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
+            Patch.after("static java.lang.System.setProperty(Ljava/lang/String;Ljava/lang/String;)Ljava/lang/String;");
 
     private static final Patch SET_SECURITY =
             Patch.before("static java.security.Security.setProperty(Ljava/lang/String;Ljava/lang/String;)V");
@@ -46,6 +48,32 @@ final class PropertyPatches implements PatchGroup {
             Patch.before("static jdk.internal.event.EventHelper.isLoggingSecurity()Z");
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final JavaBase javaBase;
+
+    /** These properties were given with {@code -D}, so the JDK has already discarded what another value would need. */
+    private final Set<String> fixed = new HashSet<>();
+
+    private volatile boolean hasApplicationLookedUp;
+
+    // This object's monitor guards the following fields.
+    private final Map<Class<?>, LateProperties> installed = new HashMap<>();
+    private Locale formatLocale = JDK < 21 ? Locale.getDefault(Locale.Category.FORMAT) : Locale.ROOT;
+
+    PropertyPatches(JavaBase javaBase) {
+        this.javaBase = javaBase;
+        for (String name : READ_BY_FIRST_LOOKUP) {
+            if (!System.getProperty(name, "false").equals("false")) {
+                fixed.add(name);
+            }
+        }
+    }
+
+    /** Records a lookup. Without the agent, the JDK would ignore the address properties after the application's first one. */
+    void onLookup() {
+        if (!hasApplicationLookedUp && !Caller.isNode()) {
+            hasApplicationLookedUp = true;
+        }
+    }
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
@@ -60,47 +88,84 @@ final class PropertyPatches implements PatchGroup {
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         return Map.of(
-                SET, onSet(System::getProperty, "pass it to java with -D"),
+                SET, values -> onSet(values, (String) values[2], "pass it to java with -D"),
                 SET_SECURITY,
-                        onSet(Security::getProperty, "put it in a file, and pass -Djava.security.properties=FILE"));
+                        values -> values[0] instanceof String name && isAlreadyRead(name)
+                                ? onSet(
+                                        values,
+                                        Security.getProperty(name),
+                                        "put it in a file, and pass -Djava.security.properties=FILE")
+                                : null);
     }
 
-    private Hook onSet(Function<String, @Nullable String> current, String remedy) {
-        return values -> {
-            if (values[0] instanceof String name
-                    && values[1] instanceof String value
-                    && isAlreadyRead(name)
-                    && !value.equals(current.apply(name))
-                    && !apply(name, value)
-                    && reported.add(name)) {
-                Console.warn("the program sets " + name + ", which the JDK has read before main: " + remedy);
-            }
-            return null;
+    private @Nullable Object onSet(Object[] values, @Nullable String previous, String remedy) {
+        if (values[0] instanceof String name
+                && values[1] instanceof String value
+                && isAlreadyRead(name)
+                && !value.equals(previous == null ? defaultOf(name) : previous)
+                && !tryToApply(name, value)
+                && reported.add(name)) {
+            Console.warn("the program sets " + name + ", which the JDK has read before main: " + remedy);
+        }
+        return null;
+    }
+
+    private static @Nullable String defaultOf(String name) {
+        return switch (name) {
+            case AddressPreferences.IPV4_STACK, AddressPreferences.IPV6_ADDRESSES -> "false";
+            case "crypto.policy" -> "unlimited";
+            default -> null;
         };
     }
 
-    private static boolean isAlreadyRead(String name) {
+    private boolean isAlreadyRead(String name) {
         return READ_BY_EVERY_NODE.contains(name)
-                || name.startsWith(COMMON_POOL)
+                || name.startsWith(CommonPoolSize.PREFIX)
                 || name.startsWith("security.provider.")
-                || (JDK < 21 && name.startsWith("user.") && name.endsWith(".format"))
+                || isFormatLocale(name)
+                || (READ_BY_FIRST_LOOKUP.contains(name) && !hasApplicationLookedUp)
                 || (JDK >= 25 && name.equals("jdk.lang.Process.launchMechanism"))
                 || (JDK >= 24 && name.startsWith("jdk.virtualThreadScheduler."));
     }
 
-    private static boolean apply(String name, String value) {
-        if (!name.equals(COMMON_POOL + "parallelism")) {
+    /** Later JDKs read these properties before {@code main} even without the agent. */
+    private static boolean isFormatLocale(String name) {
+        return JDK < 21 && name.startsWith("user.") && name.endsWith(".format");
+    }
+
+    private synchronized boolean tryToApply(String name, String value) {
+        try {
+            if (isFormatLocale(name)) {
+                readFormatLocale();
+                return true;
+            }
+            LateProperties late = fixed.contains(name) ? null : handlerOf(name);
+            return late != null && late.apply(name, value);
+        } catch (ReflectiveOperationException | IOException | IllegalArgumentException | UnsupportedJdkException e) {
+            Console.log(Console.Level.DEBUG, "cannot apply the property " + name, e);
             return false;
         }
-        try {
-            // Java 17 lacks this method, and the pool refuses if the property was also given with -D.
-            ForkJoinPool.class
-                    .getMethod("setParallelism", int.class)
-                    .invoke(ForkJoinPool.commonPool(), Integer.parseInt(value));
-            return true;
-        } catch (ReflectiveOperationException | NumberFormatException e) {
-            Console.log(Console.Level.DEBUG, "cannot resize the common pool", e);
-            return false;
+    }
+
+    private @Nullable LateProperties handlerOf(String name) {
+        return switch (name) {
+            case AddressPreferences.IPV4_STACK, AddressPreferences.IPV6_ADDRESSES ->
+                installed.computeIfAbsent(AddressPreferences.class, _ -> new AddressPreferences(javaBase));
+            case HostsFile.PROPERTY -> installed.computeIfAbsent(HostsFile.class, _ -> new HostsFile(javaBase));
+            case SeedSource.SYSTEM_PROPERTY, SeedSource.SECURITY_PROPERTY ->
+                installed.computeIfAbsent(SeedSource.class, _ -> new SeedSource(javaBase));
+            case CommonPoolSize.PROPERTY ->
+                installed.computeIfAbsent(CommonPoolSize.class, _ -> new CommonPoolSize(javaBase));
+            default -> null;
+        };
+    }
+
+    /** Derives the locale from the properties again, unless the application has set one. */
+    private void readFormatLocale() throws ReflectiveOperationException {
+        if (formatLocale.equals(Locale.getDefault(Locale.Category.FORMAT))) {
+            formatLocale = (Locale) javaBase.method(Locale.class, "initDefault", Locale.Category.class)
+                    .invoke(null, Locale.Category.FORMAT);
+            Locale.setDefault(Locale.Category.FORMAT, formatLocale);
         }
     }
 }

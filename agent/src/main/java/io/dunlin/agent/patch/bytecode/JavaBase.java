@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch.bytecode;
 
+import java.util.List;
 import java.lang.instrument.Instrumentation;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -88,6 +89,11 @@ public final class JavaBase {
             throw new UnsupportedJdkException(
                     "a class cannot be defined in package " + neighbor.getPackageName() + " (" + e + ")", e);
         }
+    }
+
+    /** Patches methods and connects their hooks at once. {@link Patcher#apply} has the rules for the name. */
+    public void patch(String name, Map<Patch, Hook> hooks) {
+        Patcher.apply(instrumentation, this, name, List.copyOf(hooks.keySet())).connect(hooks);
     }
 
     static Class<?> load(String name) {

@@ -42,7 +42,7 @@ public final class Application {
     private static void run(String command) throws Exception {
         Object result = switch (command) {
             case "properties" -> setProperties();
-            case "late-property" -> String.valueOf(System.setProperty("jdk.net.hosts.file", "hosts"));
+            case "late-property" -> String.valueOf(System.setProperty("java.security.properties", "security"));
             case "customize" -> customize();
             case "listen" -> listen();
             case "overflow" -> overflow();
@@ -58,6 +58,8 @@ public final class Application {
 
     /** Sets properties that the JDK reads only once, and returns their effects. */
     private static List<Object> setProperties() throws Exception {
+        System.setProperty("java.net.preferIPv4Stack", "true");
+        System.setProperty("java.security.egd", "file:/dev/./urandom");
         System.setProperty(
                 "java.util.logging.config.file",
                 Files.writeString(Path.of("logging.properties"), "shop.level=FINE")
@@ -78,7 +80,7 @@ public final class Application {
                 .bytesProduced();
         return List.of(
                 TimeZone.getDefault().getID(),
-                Runtime.version().feature() == 17 ? "fixed" : ForkJoinPool.getCommonPoolParallelism(),
+                ForkJoinPool.getCommonPoolParallelism(),
                 List.of(engine.getEnabledProtocols()),
                 List.of(engine.getEnabledCipherSuites()),
                 isDebugging,

@@ -1,5 +1,7 @@
 package io.dunlin.interop.guest;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -46,6 +48,30 @@ class GuestTest {
         assertThat(withAgent.awaitValue("properties -> ")).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "java.net.preferIPv4Stack=true jdk.net.hosts.file=hosts java.security.egd=file:/dev/zero"
+                        + " user.language.format=de | [localhost/127.0.0.9], shop.test",
+                "jdk.net.hosts.file=hosts java.net.preferIPv6Addresses=true securerandom.source=file:/dev/zero"
+                        + " crypto.policy=unlimited | [DRBG, true, true]",
+                "localhost java.net.preferIPv4Stack=true jdk.net.hosts.file=hosts"
+                        + " java.util.concurrent.ForkJoinPool.common.parallelism=11 | [11, true]"
+            })
+    void propertiesThatTheJdkReadsOnceHaveTheSameEffectsWithTheAgent(String settings, String effect) {
+        Host host = lab.loopbackHost();
+        host.write("hosts", "127.0.0.9 localhost\n::1 localhost\n127.0.0.1 shop.test\n");
+        String[] arguments = settings.split(" ", -1);
+        Child plain = host.java(LateSettings.class, arguments).start();
+        Child guest = host.java(LateSettings.class, arguments).agent("name=guest").start();
+
+        assertThat(guest.awaitValue("effects -> "))
+                .isEqualTo(plain.awaitValue("effects -> "))
+                .contains(effect);
+        assertThat(guest.output()).doesNotContain("the program sets");
+    }
+
     @Test
     void aClusterWithAKeyToleratesTheApplicationsSettingsAndStackOverflows() {
         Host host = lab.loopbackHost();
@@ -66,7 +92,7 @@ class GuestTest {
         assertThat(client.awaitValue("call -> ")).isEqualTo("42");
         assertThat(client.output()).doesNotContain("StackOverflowError");
         client.send("late-property");
-        assertThat(client.awaitLine("jdk.net.hosts.file")).contains("warning", "-D");
+        assertThat(client.awaitLine("java.security.properties")).contains("warning", "-D");
     }
 
     @Test
