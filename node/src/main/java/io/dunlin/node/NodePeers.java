@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.state.NodeMembership;
@@ -99,5 +100,11 @@ public final class NodePeers {
     public Map<String, Boolean> synchronize() throws InterruptedException {
         ClusterMember member = membership.member().orElse(null);
         return member == null ? Map.of() : member.synchronize();
+    }
+
+    /** Returns the view of a starting program, if the cluster is large. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public Optional<LargeCluster> largeCluster() {
+        return membership.member().flatMap(LargeCluster::of);
     }
 }

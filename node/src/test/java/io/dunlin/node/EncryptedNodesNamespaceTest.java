@@ -141,7 +141,7 @@ class EncryptedNodesNamespaceTest {
         assertThat(messages.lines().anyMatch(line -> line.contains("listening on")))
                 .isTrue();
         assertThat(hosts.reaches("w1", "10.0.0.3")).as("without keys").isFalse();
-        assertThat(a.stats().drops().get(DropReason.NO_SECURITY_ASSOCIATION)).isPositive();
+        await(() -> a.stats().drops().containsKey(DropReason.NO_SECURITY_ASSOCIATION));
         associate();
         assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue();
         assertThat(hosts.reaches("w2", "fd00::2")).isTrue();

@@ -99,7 +99,7 @@ class WaitingForKeysTest {
 
     /** Held packets must expire even if nothing else wakes the worker. */
     @Test
-    void heldPacketsExpireAfterASecondAndAreCounted() throws Exception {
+    void heldPacketsExpireAndAreCounted() throws Exception {
         send(1);
         awaitHeld(1);
         now.addAndGet(HeldPackets.MAX_AGE_NANOS - 1);

@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.rotation;
 
+import java.util.LinkedHashSet;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.exchange.Fragments;
 import io.dunlin.ipsec.exchange.HybridKem;
@@ -270,7 +271,10 @@ public final class Rotation implements AutoCloseable {
 
     /** Processes the state changes from key rotation messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
-        Set<Peer> pendingPeers = statuses.pendingPeers();
+        settle(statuses.pendingPeers(), nowNanos);
+    }
+
+    private void settle(Set<Peer> pendingPeers, long nowNanos) {
         if (pendingPeers.isEmpty()) {
             return;
         }
@@ -282,7 +286,7 @@ public final class Rotation implements AutoCloseable {
         if (pendingPeers.stream().anyMatch(peer -> ring.isBehind(peer.newest()))) {
             fetcher.fetch(ring, nowNanos, tickedWallMillis);
         }
-        pendingPeers.addAll(exchangeKeys(false, nowNanos));
+        pendingPeers.addAll(exchangeKeys(false, pendingPeers, nowNanos));
         pendingPeers.forEach(this::refresh);
         publish();
         for (Peer peer : pendingPeers) {
@@ -291,6 +295,27 @@ public final class Rotation implements AutoCloseable {
             }
         }
         pendingPeers.clear();
+    }
+
+    /**
+     * Advances the key agreement with the named peers ahead of all others: settles only their messages, and retransmits
+     * to them without waiting for a tick. Names of unknown or failed peers are ignored.
+     */
+    public void expedite(Collection<String> names, long nowNanos) {
+        var chosen = new LinkedHashSet<Peer>();
+        for (String each : names) {
+            Peer peer = peers.get(each);
+            if (peer != null && peer.isAlive()) {
+                chosen.add(peer);
+            }
+        }
+        statuses.pendingPeers().removeAll(chosen);
+        settle(new LinkedHashSet<>(chosen), nowNanos);
+        for (Peer peer : chosen) {
+            if (peer.isDue(nowNanos, config.retry().toNanos(), 0)) {
+                statuses.send(peer, nowNanos);
+            }
+        }
     }
 
     /**
@@ -313,7 +338,7 @@ public final class Rotation implements AutoCloseable {
         }
         fetcher.fetch(ring, nowNanos, wallMillis);
         detectNewIdentities();
-        exchangeKeys(true, nowNanos).forEach(this::refresh);
+        exchangeKeys(true, Set.of(), nowNanos).forEach(this::refresh);
         KeyId next = schedule.nextCurrent(ring, nowNanos);
         if (next != null) {
             change(ring.promote(next));
@@ -429,10 +454,10 @@ public final class Rotation implements AutoCloseable {
     }
 
     /** Advances the key exchanges, and returns the peers with a new pair key. */
-    private List<Peer> exchangeKeys(boolean isTick, long nowNanos) {
+    private List<Peer> exchangeKeys(boolean isTick, Set<Peer> senders, long nowNanos) {
         List<Peer> completed = exchanges == null
                 ? List.of()
-                : exchanges.advance(boot(), ring, isTick, statuses.pendingPeers(), nowNanos);
+                : exchanges.advance(boot(), ring, isTick, senders, nowNanos);
         isTableStale |= !completed.isEmpty();
         return completed;
     }

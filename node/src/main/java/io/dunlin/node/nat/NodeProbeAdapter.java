@@ -71,6 +71,13 @@ public record NodeProbeAdapter(
     }
 
     @Override
+    public void expediteKeys(IpAddress vtep) {
+        synchronized (lock) {
+            peers.nodeAt(vtep).ifPresent(peer -> membership.keys().ifPresent(keys -> keys.expedite(peer)));
+        }
+    }
+
+    @Override
     public void sendProbes(List<ProbeStage.Probe> probes) {
         dataPaths.sendProbes(env.dataPath(), probes);
     }

@@ -149,7 +149,8 @@ public final class NodeTraversal implements PathAgent.Node {
     /** Returns the record that describes this node to its peers. */
     public NodeRecord record() {
         var ordinary = NodeRecord.of(env.config().port(), env.reachedAt(), dataPaths.port(), prober.discriminator())
-                .withPolicies();
+                .withPolicies()
+                .withExpeditedKeys();
         PathAgent current = agent;
         return current == null
                 ? ordinary

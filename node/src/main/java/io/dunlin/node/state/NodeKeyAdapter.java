@@ -1,5 +1,6 @@
 package io.dunlin.node.state;
 
+import io.dunlin.node.state.records.NodeRecord;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
@@ -109,6 +110,14 @@ public final class NodeKeyAdapter implements ClusterKeys.Node {
         synchronized (lock) {
             return peers.vtepOf(name);
         }
+    }
+
+    @Override
+    public boolean expeditesKeys(String name) {
+        return member().nodes().stream()
+                .filter(row -> row.owner().equals(name) && row.key().equals(name))
+                .flatMap(row -> NodeRecord.decode(row.value()).stream())
+                .anyMatch(NodeRecord::expeditesKeys);
     }
 
     @Override

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It starts the node, and waits for the state of the cluster.
  *   <li>It opens the network, or creates it.
  *   <li>It sets the access rules of the program's service, and makes the program's {@link Attachment} to the network.
- *   <li>It waits until the peers know the endpoint and the keys are agreed, so that the first connection works.
+ *   <li>It waits until the peers know the endpoint and the necessary keys are agreed, so that the first connection works.
  * </ol>
  *
  * <p>All steps treat a failure by its kind:
@@ -226,7 +226,7 @@ public final class Member implements Closeable {
     /** Takes the last step on this thread. */
     public void awaitPeers(Attached attached) throws IOException, InterruptedException {
         var peers = new PeerSync(attached.node(), settings, progress);
-        peers.awaitPeers(attached.network().spec().isEncrypted());
+        peers.awaitPeers(attached.network().spec().isEncrypted(), attached.membership().isPresent());
         for (Problem problem : attached.node().health().problems()) {
             if (problem.kind().equals(Problem.FATAL)) {
                 throw new IOException(problem.subject() + ": " + problem.detail());

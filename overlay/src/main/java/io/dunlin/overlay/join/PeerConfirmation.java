@@ -31,6 +31,11 @@ public record PeerConfirmation(Round round, LongSupplier nanoClock, Sleeper slee
         Map<String, Boolean> run() throws InterruptedException;
     }
 
+    /** One comparison with some of the peers that have not confirmed. The result is empty if none is left. */
+    interface PartialRound {
+        Map<String, Boolean> run(Set<String> confirmed) throws InterruptedException;
+    }
+
     /** Sleeps for a given time. Tests replace it with virtual time. */
     public interface Sleeper {
         void sleep(Duration time) throws InterruptedException;
@@ -54,17 +59,12 @@ public record PeerConfirmation(Round round, LongSupplier nanoClock, Sleeper slee
         long lastProgress = begin;
         while (true) {
             Map<String, Boolean> answers = round.run();
-            int before = confirmed.size();
-            answers.forEach((peer, agrees) -> {
-                if (agrees) {
-                    confirmed.add(peer);
-                }
-            });
+            boolean hasNew = add(answers, confirmed);
             long now = nanoClock.getAsLong();
             Duration patience = confirmed.isEmpty() ? PEER_TIMEOUT : STRAGGLER_TIMEOUT;
             boolean awaitsFirstPeer = answers.isEmpty() && now - begin < firstPeerTimeout.toNanos();
             boolean isComplete = !awaitsFirstPeer && confirmed.containsAll(answers.keySet());
-            if (awaitsFirstPeer || confirmed.size() > before) {
+            if (awaitsFirstPeer || hasNew) {
                 lastProgress = now;
             }
             if (isComplete || now - lastProgress >= patience.toNanos()) {
@@ -72,5 +72,27 @@ public record PeerConfirmation(Round round, LongSupplier nanoClock, Sleeper slee
             }
             sleeper.sleep(POLL_INTERVAL);
         }
+    }
+
+    /** Asks the peers that {@link #await} has left out, until all have confirmed or the deadline has passed. */
+    void awaitRest(PartialRound rest, Set<String> alreadyConfirmed, long deadlineNanos) throws InterruptedException {
+        var confirmed = new HashSet<>(alreadyConfirmed);
+        while (nanoClock.getAsLong() - deadlineNanos < 0) {
+            Map<String, Boolean> answers = rest.run(confirmed);
+            if (answers.isEmpty()) {
+                return;
+            }
+            if (!add(answers, confirmed)) {
+                sleeper.sleep(POLL_INTERVAL);
+            }
+        }
+    }
+
+    /** Adds the peers that agree, and returns whether any of them is new. */
+    private static boolean add(Map<String, Boolean> answers, Set<String> confirmed) {
+        return confirmed.addAll(answers.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList());
     }
 }

@@ -1,5 +1,8 @@
 package io.dunlin.overlay.join;
 
+import java.util.Map;
+import java.util.Optional;
+import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.OverlayNode;
@@ -24,13 +27,19 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     /** The time after which a guest, whose start has no time limit, continues without what it is waiting for. */
     private static final Duration GUEST_TIMEOUT = Duration.ofSeconds(20);
 
+    /** How many peers of a large cluster are asked for its state at once. Each sends a digest of every member. */
+    private static final int STATE_SOURCES = 3;
+
+    /** How many peers of a large cluster are asked to confirm at once, so that their answers fit the socket's buffer. */
+    private static final int CONFIRMATIONS_PER_ROUND = 32;
+
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
     void awaitClusterState() throws InterruptedException {
         progress.blockedBy("the cluster responds over TCP, but has not sent its state: either a member is paused or"
                 + " overloaded, or UDP is blocked on the gossip port (allow it in both directions), or a member behind"
                 + " mapped ports does not advertise its host's address");
         long begin = System.nanoTime();
-        while (!node.peers().synchronize().containsValue(true) && !givesUp(begin)) {
+        while (!fetchState().containsValue(true) && !givesUp(begin)) {
             if (hasPassed(begin, PeerConfirmation.PEER_TIMEOUT)
                     && !node.peers().all().isEmpty()) {
                 break; // The state of a busy cluster may never be equal on two nodes at the same moment.
@@ -38,6 +47,13 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
             Thread.sleep(POLL_INTERVAL);
         }
         progress.advance();
+    }
+
+    private Map<String, Boolean> fetchState() throws InterruptedException {
+        Optional<LargeCluster> large = node.peers().largeCluster();
+        return large.isPresent()
+                ? large.get().synchronize(STATE_SOURCES, Set.of())
+                : node.peers().synchronize();
     }
 
     /** Waits until the node has the state of its swarm's gossip. */
@@ -49,29 +65,47 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
         }
         long begin = System.nanoTime();
         while (!node.waitsFor().isEmpty() && !givesUp(begin)) {
-            node.peers().synchronize();
+            fetchState();
             Thread.sleep(POLL_INTERVAL.multipliedBy(2));
         }
         progress.advance();
     }
 
-    /** Waits until the live peers have this node's announcements, it has theirs, and they have agreed on any keys. */
-    public void awaitPeers(boolean needsKeys) throws InterruptedException {
+    /**
+     * Waits until the live peers have this node's announcements, it has theirs, and they have agreed on any keys. In a
+     * large cluster, most keys follow in the background (docs/adr/0080).
+     *
+     * @param hasManagers whether this is a swarm, in which only a peer's keys show that the managers have told it of
+     *     this node
+     */
+    public void awaitPeers(boolean needsKeys, boolean hasManagers) throws InterruptedException {
         long begin = System.nanoTime();
         PeerConfirmation.Result result = PeerConfirmation.of(node).await(Duration.ZERO);
         if (!result.isComplete()) {
             LOG.info(settings.log(), "starting without a confirmation from all peers");
         }
         if (needsKeys) {
-            awaitKeys(result.confirmed(), begin);
+            Set<String> deferred = Set.of();
+            LargeCluster large = node.peers().largeCluster().orElse(null);
+            if (large != null && !hasManagers) {
+                PeerConfirmation.of(node)
+                        .awaitRest(
+                                confirmed -> large.synchronize(CONFIRMATIONS_PER_ROUND, confirmed),
+                                result.confirmed(),
+                                begin + PeerConfirmation.STRAGGLER_TIMEOUT.toNanos());
+                deferred = large.keyedOnDemand();
+            }
+            awaitKeys(result.confirmed(), deferred, begin);
         }
     }
 
     /**
      * Waits for the keys of the live peers, but not a second time for those that have failed to confirm. A connection to
      * such a peer repeats its SYN until the keys are there.
+     *
+     * @param deferred the peers that are not waited for, once any peer has shown that key agreement works
      */
-    private void awaitKeys(Set<String> confirmed, long begin) throws InterruptedException {
+    private void awaitKeys(Set<String> confirmed, Set<String> deferred, long begin) throws InterruptedException {
         while (node.keys().isPresent()) {
             KeysStatus keys = node.keys().get();
             Set<String> agreed = node.keyProtection().keySet();
@@ -80,6 +114,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
                     .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
                     .map(PeerStatus::name)
                     .filter(peer -> awaitsAll || confirmed.contains(peer))
+                    .filter(peer -> agreed.isEmpty() || !deferred.contains(peer))
                     .allMatch(agreed::contains);
             if (keys.epoch() != 0 && hasKeys) {
                 break;
@@ -101,4 +136,5 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private static boolean hasPassed(long begin, Duration time) {
         return System.nanoTime() - begin >= time.toNanos();
     }
+
 }

@@ -1,5 +1,7 @@
 package io.dunlin.overlay.join;
 
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -47,5 +49,24 @@ class PeerConfirmationTest {
     void theOnlyNodeDoesNotWait() throws InterruptedException {
         assertThat(await(Duration.ZERO, Map::of)).isTrue();
         assertThat(now).isZero();
+    }
+
+    private void awaitRest(PeerConfirmation.PartialRound rest) throws InterruptedException {
+        new PeerConfirmation(Map::of, () -> now.toNanos(), time -> now = now.plus(time))
+                .awaitRest(rest, Set.of("m0"), Duration.ofSeconds(1).toNanos());
+    }
+
+    @Test
+    void theRestOfALargeClusterIsAskedWithoutPauses() throws InterruptedException {
+        var rounds = new AtomicInteger();
+        awaitRest(confirmed -> confirmed.size() == 200 ? Map.of() : Map.of("m" + rounds.incrementAndGet(), true));
+        assertThat(rounds).hasValue(199);
+        assertThat(now).isZero();
+    }
+
+    @Test
+    void aStragglerAmongTheRestIsAskedUntilTheDeadline() throws InterruptedException {
+        awaitRest(_ -> Map.of("m1", false));
+        assertThat(now).hasSeconds(1);
     }
 }

@@ -61,6 +61,9 @@ public final class PathProber implements ProbeStage.Prober {
         /** Fetches the rows that this node lacks from the node at a VTEP, if there is one. */
         void synchronizeWith(IpAddress vtep);
 
+        /** Puts the key agreement with the node at a VTEP first, if there is one. */
+        void expediteKeys(IpAddress vtep);
+
         /** Sends probes. Does not block. */
         void sendProbes(List<ProbeStage.Probe> probes);
     }
@@ -191,6 +194,15 @@ public final class PathProber implements ProbeStage.Prober {
         agent.execute(() -> {
             if (started != null) {
                 started.synchronizeWith(vtep);
+            }
+        });
+    }
+
+    @Override
+    public void onMissingKeys(long vtepHigh, long vtepLow) {
+        agent.execute(() -> {
+            if (started != null) {
+                started.expediteKeys(new IpAddress(vtepHigh, vtepLow));
             }
         });
     }

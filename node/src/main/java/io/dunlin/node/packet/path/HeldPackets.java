@@ -21,10 +21,11 @@ public final class HeldPackets {
     private static final Memory NONE = Memory.of(new byte[0]);
 
     /**
-     * How long a packet may wait for a security association, in nanoseconds. Key exchange takes a few round trips and
-     * one or two timer ticks. Waiting longer is pointless, because TCP retransmits its SYN after one second.
+     * How long a packet may wait for a security association, in nanoseconds. Key agreement takes a few round trips, but a
+     * starting JVM may be short of CPU time, and nothing retransmits a datagram. It is shorter than a TCP attempt of
+     * {@code explain}, which looks for the drop.
      */
-    public static final long MAX_AGE_NANOS = 1_000_000_000;
+    public static final long MAX_AGE_NANOS = 2_000_000_000;
 
     /**
      * The maximum number of queued packets and bytes per destination VTEP. This is enough for the initial packets of
@@ -59,6 +60,17 @@ public final class HeldPackets {
      */
     private int end;
 
+    private Listener listener = (_, _) -> {};
+
+    /** Is told of a VTEP when a packet is queued for it while no other is. */
+    public interface Listener {
+        void onFirstPacket(long vtepHigh, long vtepLow);
+    }
+
+    public void reportTo(Listener target) {
+        listener = target;
+    }
+
     public boolean isEmpty() {
         return count == 0;
     }
@@ -79,6 +91,7 @@ public final class HeldPackets {
         if (!allows(batch.peerHigh(index), batch.peerLow(index), segments, batch.totalLength(index))) {
             return false;
         }
+        boolean isFirst = !holds(batch.peerHigh(index), batch.peerLow(index));
         int countBefore = count;
         int endBefore = end;
         for (int k = 0; k < segments; k++) {
@@ -99,7 +112,20 @@ public final class HeldPackets {
                 batch.memory().copyTo(memory, batch.start(index), at, bytes);
             }
         }
+        if (isFirst) {
+            listener.onFirstPacket(batch.peerHigh(index), batch.peerLow(index));
+        }
         return true;
+    }
+
+    private boolean holds(long high, long low) {
+        for (int i = 0; i < count; i++) {
+            int at = first + i & MAX_PACKETS - 1;
+            if (!isRemoved[at] && peerLow[at] == low && peerHigh[at] == high) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean allows(long high, long low, int packets, int bytes) {

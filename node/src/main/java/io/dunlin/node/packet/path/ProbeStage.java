@@ -30,6 +30,9 @@ public final class ProbeStage {
         /** Called on a worker when a VTEP has sent a SYN from a source that it has not announced. Must not block. */
         default void onUnknownSource(IpAddress vtep) {}
 
+        /** Called on a worker when packets begin to wait for the keys of a VTEP. Must not block. */
+        default void onMissingKeys(long vtepHigh, long vtepLow) {}
+
         /**
          * Returns a passive prober for warm-up and benchmarks. With this prober, the node sends no probes, but responds
          * to probes that carry the given BFD discriminator.

@@ -172,6 +172,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
                 new InboundPath(inboundBatch, number, translated, transit, esp, stage, counters, icmpErrors, probes);
         this.earlySyns = new EarlySyns(table::getAcquire, prober::onUnknownSource);
         inbound.keepEarlySyns(earlySyns);
+        esp.held().reportTo(prober::onMissingKeys);
         var alarms = new ArrayList<Worker.Alarm>(List.of(new HeldPacketsAlarm()));
         alarms.add(new RedispatchAlarm(stage.enableRedispatch(outboundBatch.slots()), outbound, table));
         if (number == 0) {

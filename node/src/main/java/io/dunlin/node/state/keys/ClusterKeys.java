@@ -60,6 +60,9 @@ public final class ClusterKeys {
 
     private static final long NO_GENERATION = 0;
 
+    /** How many peers a node without any keys puts first, because a program does not start before it has some. */
+    private static final int FIRST_PEERS = 2;
+
     /** The key derivation label for gossip keys. */
     public static final String GOSSIP = "gossip";
 
@@ -89,6 +92,9 @@ public final class ClusterKeys {
         /** Returns a node's VTEP address, or null if it is unknown. */
         @Nullable
         IpAddress vtepOf(String name);
+
+        /** Returns whether a node announces that it can be asked to put a key agreement first. */
+        boolean expeditesKeys(String name);
 
         /** Returns whether the data path may be encrypting packets. */
         boolean isEncrypting();
@@ -137,6 +143,7 @@ public final class ClusterKeys {
 
     private final VtepAssociations vteps;
     private final GossipKeys gossipKeys;
+    private final UrgentPeers urgent = new UrgentPeers();
     private List<Row> nodeRows = List.of();
     private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
@@ -249,7 +256,28 @@ public final class ClusterKeys {
         if (rotation.detectPause(now) || ticks.isDue(now, members.size(), this::hasPendingWork)) {
             tick();
         }
+        if (!urgent.all().isEmpty()) {
+            installAssociations(); // A peer's address may have become known after its keys.
+            urgent.expire(now);
+            urgent.neededHere().forEach(this::askToHurry);
+        }
         isCollecting = false;
+    }
+
+    /** Puts the key agreement with a peer first on both nodes, because a packet is waiting for it. Thread-safe. */
+    public void expedite(String peer) {
+        agent.execute(() -> need(peer));
+    }
+
+    private void need(String peer) {
+        urgent.onNeededHere(peer, nanoClock.getAsLong());
+        askToHurry(peer);
+    }
+
+    private void askToHurry(String peer) {
+        if (!table.outbound().containsKey(peer) && node.expeditesKeys(peer)) {
+            node.send(peer, new KeyMessage(name, peer, Bytes.EMPTY).encode());
+        }
     }
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. Thread-safe. */
@@ -264,12 +292,34 @@ public final class ClusterKeys {
         if (node.hasDeparted(message.from())) {
             return; // A removed node must not fetch the next key before a tick forgets it.
         }
+        if (message.content().length() == 0) {
+            urgent.onNeededByPeer(message.from(), nanoClock.getAsLong());
+            updateMembers(); // The peer's next message may be in the same batch.
+            return;
+        }
+        if (table.outbound().isEmpty() && urgent.all().size() < FIRST_PEERS && !TickSchedule.isSmall(members.size())) {
+            need(message.from());
+        }
         hasReceived = true;
         isStatusStale |= TickSchedule.isSmall(members.size()); // Otherwise, a new table or the next tick updates it.
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());
     }
 
+    private void settleUrgent() {
+        int agreed = table.outbound().size();
+        boolean wasCollecting = isCollecting;
+        updateMembers();
+        rotation.expedite(urgent.all(), nanoClock.getAsLong());
+        isCollecting = wasCollecting; // The other peers keep their turn.
+        if (table.outbound().size() != agreed) {
+            updateStatus();
+        }
+    }
+
     private void settle() {
+        if (!urgent.all().isEmpty()) {
+            settleUrgent();
+        }
         if (!hasReceived && !isStatusStale || isCollecting) {
             return;
         }

@@ -72,7 +72,7 @@ public final class ClusterMember implements AutoCloseable {
     static final int MAX_BATCH = 4096;
 
     /** The maximum number of members that {@link #synchronize} contacts. Gossip from that many soon reaches the rest. */
-    private static final int MAX_SYNCHRONIZED = 32;
+    public static final int MAX_SYNCHRONIZED = 32;
 
     private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -239,14 +239,16 @@ public final class ClusterMember implements AutoCloseable {
     /** Implements {@link io.dunlin.node.NodePeers#synchronize}. */
     public Map<String, Boolean> synchronize() throws InterruptedException {
         String self = gossip.config().name();
-        var pending = new HashMap<String, CompletableFuture<Boolean>>();
-        gossip.members().stream()
-                .filter(member ->
-                        member.state() == Member.State.ALIVE && !member.name().equals(self))
-                .map(Member::name)
+        return synchronize(livePeers().stream()
                 .sorted(Comparator.comparingInt(name -> name.hashCode() ^ self.hashCode()))
                 .limit(MAX_SYNCHRONIZED)
-                .forEach(name -> pending.put(name, gossip.tables().synchronize(name)));
+                .toList());
+    }
+
+    /** Returns for each of the peers whether it has the same rows as this node. */
+    public Map<String, Boolean> synchronize(List<String> peers) throws InterruptedException {
+        var pending = new HashMap<String, CompletableFuture<Boolean>>();
+        peers.forEach(name -> pending.put(name, gossip.tables().synchronize(name)));
         try {
             CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
                     .get(SYNCHRONIZE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
@@ -257,6 +259,15 @@ public final class ClusterMember implements AutoCloseable {
         pending.forEach((name, isEqual) -> results.put(
                 name, isEqual.state() == Future.State.SUCCESS && isEqual.resultNow() && undelivered.get() == 0));
         return Map.copyOf(results);
+    }
+
+    /** Returns the names of the other members that are alive and not suspected. */
+    public List<String> livePeers() {
+        return gossip.members().stream()
+                .filter(member -> member.state() == Member.State.ALIVE)
+                .map(Member::name)
+                .filter(name -> !name.equals(gossip.config().name()))
+                .toList();
     }
 
     /** Starts to exchange the rows in which this node and a member differ. Does not block. */

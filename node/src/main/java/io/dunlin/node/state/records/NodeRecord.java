@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param freePort where the node's data path listens, or null if it listens on {@code port}
  * @param paths what peers need to reach the node on other paths than the direct one, or null if it supports none
  * @param enforcesPolicies whether the node applies access policies to its backends
+ * @param expeditesKeys whether the node can be asked to put the key agreement with a peer first
  */
 public record NodeRecord(
         int port,
@@ -36,7 +37,8 @@ public record NodeRecord(
         boolean reachesFreePorts,
         @Nullable FreePort freePort,
         @Nullable Paths paths,
-        boolean enforcesPolicies) {
+        boolean enforcesPolicies,
+        boolean expeditesKeys) {
     public static final String TABLE = "node";
     static final int MAX_VTEPS = 4;
     private static final int WITHOUT_PROBES = 1;
@@ -53,6 +55,7 @@ public record NodeRecord(
     private static final int RELAYS = 16;
     private static final int ENFORCES_POLICIES = 32;
     private static final int UDP_BLOCKED = 64;
+    private static final int EXPEDITES_KEYS = 128;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -117,7 +120,7 @@ public record NodeRecord(
 
     /** Creates the record of a node that supports no free ports, paths or access policies. */
     public NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
-        this(port, vteps, discriminator, false, null, null, false);
+        this(port, vteps, discriminator, false, null, null, false, false);
     }
 
     /** Creates the record of a node that does not respond to data-path probes. */
@@ -128,10 +131,10 @@ public record NodeRecord(
     /** Returns the record that a node announces if its data path is reached at the given address and port. */
     public static NodeRecord of(int clusterPort, IpAddress address, int ownPort, int discriminator) {
         if (ownPort == clusterPort) {
-            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null, null, false);
+            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null, null, false, false);
         }
         var freePort = new FreePort(ownPort, List.of(address));
-        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false);
+        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false, false);
     }
 
     /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
@@ -144,13 +147,18 @@ public record NodeRecord(
                         reachesFreePorts,
                         null,
                         support,
-                        enforcesPolicies)
-                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support, enforcesPolicies);
+                        enforcesPolicies, expeditesKeys)
+                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support, enforcesPolicies, expeditesKeys);
     }
 
     /** Returns this record with support for access policies. */
     public NodeRecord withPolicies() {
-        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, true);
+        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, true, expeditesKeys);
+    }
+
+    /** Returns this record with support for urgent key agreement. */
+    public NodeRecord withExpeditedKeys() {
+        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, enforcesPolicies, true);
     }
 
     private static void check(int port, List<IpAddress> vteps) {
@@ -175,7 +183,8 @@ public record NodeRecord(
         int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
                 | (freePort != null ? ON_FREE_PORT : 0)
                 | (paths != null ? paths.flags() : 0)
-                | (enforcesPolicies ? ENFORCES_POLICIES : 0);
+                | (enforcesPolicies ? ENFORCES_POLICIES : 0)
+                | (expeditesKeys ? EXPEDITES_KEYS : 0);
         int version = Math.max(minVersion, version(flags));
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
         if (version >= WITH_PROBES) {
@@ -221,7 +230,8 @@ public record NodeRecord(
                         (flags & REACHES_FREE_PORTS) != 0,
                         freePort,
                         paths,
-                        (flags & ENFORCES_POLICIES) != 0));
+                        (flags & ENFORCES_POLICIES) != 0,
+                        (flags & EXPEDITES_KEYS) != 0));
     }
 
     private static @Nullable Paths paths(RecordReader in, int flags) {

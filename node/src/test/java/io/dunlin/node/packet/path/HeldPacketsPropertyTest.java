@@ -42,7 +42,7 @@ class HeldPacketsPropertyTest {
     @Provide
     Arbitrary<List<Step>> steps() {
         Arbitrary<Integer> peers = Arbitraries.integers().between(1, 12);
-        Arbitrary<Integer> nanos = Arbitraries.integers().between(0, 40_000_000);
+        Arbitrary<Integer> nanos = Arbitraries.integers().between(0, 80_000_000);
         Arbitrary<Step> hold = Combinators.combine(
                         peers,
                         Arbitraries.integers().between(22, HeldPacketsFixture.LARGEST),

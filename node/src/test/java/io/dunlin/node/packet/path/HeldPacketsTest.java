@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,5 +67,19 @@ class HeldPacketsTest {
         assertThat(holding.take(2)).containsExactly(payload(20));
         assertThat(holding.held.expire(HeldPackets.MAX_AGE_NANOS)).isEqualTo(2);
         assertThat(holding.held.isEmpty()).isTrue();
+    }
+
+    @Test
+    void aPeerIsReportedWhenPacketsBeginToWaitForIt() {
+        var reports = new AtomicInteger();
+        holding.held.reportTo((_, _) -> reports.incrementAndGet());
+        holding.hold(1, payload(10), 0);
+        holding.hold(2, payload(10), 0);
+        holding.hold(2, payload(10), 0);
+        assertThat(reports).hasValue(2);
+
+        assertThat(holding.take(2)).hasSize(2);
+        holding.hold(2, payload(10), 0);
+        assertThat(reports).hasValue(3);
     }
 }

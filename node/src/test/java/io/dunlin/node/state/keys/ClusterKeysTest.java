@@ -1,5 +1,8 @@
 package io.dunlin.node.state.keys;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Row;
@@ -105,9 +108,9 @@ class ClusterKeysTest {
         @Override
         public List<Row> nodes() {
             memberQueries++;
-            return nodes.values().stream()
-                    .filter(each -> !failed.contains(each.name) && !left.contains(each.name))
-                    .map(each -> new Row("nodes", each.name, Bytes.EMPTY, each.name, 1, 1))
+            return Stream.concat(nodes.keySet().stream(), silent.stream())
+                    .filter(each -> !failed.contains(each) && !left.contains(each))
+                    .map(each -> new Row("nodes", each, Bytes.EMPTY, each, 1, 1))
                     .toList();
         }
 
@@ -137,9 +140,17 @@ class ClusterKeysTest {
         }
 
         @Override
+        public boolean expeditesKeys(String other) {
+            return !earlierVersions.contains(other);
+        }
+
+        @Override
         public void send(String to, Bytes message) {
+            if (message.equals(new KeyMessage(name, to, Bytes.EMPTY).encode())) {
+                askedToHurry.add(to);
+            }
             messages.add(() -> {
-                if (!failed.contains(to) && !left.contains(to)) {
+                if (!failed.contains(to) && !left.contains(to) && !silent.contains(to)) {
                     node(to).keys.onMessage(message);
                 }
             });
@@ -197,6 +208,11 @@ class ClusterKeysTest {
 
     private final Set<String> failed = new HashSet<>();
     private final Set<String> left = new HashSet<>();
+    private final Set<String> earlierVersions = new HashSet<>();
+    private final Set<String> askedToHurry = new HashSet<>();
+
+    /** Members that never respond, and only make the cluster large. */
+    private final Set<String> silent = new HashSet<>();
 
     /** Maps the name of a node to that of another node whose address it announces. */
     private final Map<String, String> addressOwners = new HashMap<>();
@@ -229,9 +245,13 @@ class ClusterKeysTest {
                     each.thread.tick.run();
                 }
             }
-            while (!messages.isEmpty()) {
-                messages.remove().run();
-            }
+            deliver();
+        }
+    }
+
+    private void deliver() {
+        while (!messages.isEmpty()) {
+            messages.remove().run();
         }
     }
 
@@ -585,5 +605,68 @@ class ClusterKeysTest {
         left.clear();
         delivery.run();
         assertThat(messages).isNotEmpty();
+    }
+
+    /** Adds the node c to a large cluster in which only a has ticked since. No time passes. */
+    private TestNode joinALargeCluster() throws IOException {
+        start("a", "b", "d");
+        for (int i = 0; i < 200; i++) {
+            silent.add("z" + i);
+        }
+        node("b").reportNodeChanges();
+        node("d").reportNodeChanges();
+        nodes.put("c", new TestNode("c", KeysConfig.DEFAULT));
+        node("a").reportNodeChanges();
+        deliver();
+        askedToHurry.clear();
+        return node("c");
+    }
+
+    @Test
+    void aNewNodeOfALargeClusterGetsItsFirstKeysAtOnceAndReportsTheRestAsMissing() throws IOException {
+        TestNode joiner = joinALargeCluster();
+        assertThat(joiner.keys.protection()).containsOnlyKeys("a");
+        assertThat(joiner.keys.missing().orElseThrow()).startsWith("key agreement with b, d");
+
+        pass(Duration.ofSeconds(10));
+        assertThat(joiner.keys.protection()).containsOnlyKeys("a", "b", "d");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c, b", "c, d", "b, c", "d, c"})
+    void keysThatAPacketNeedsAreAgreedWithoutATick(String caller, String target) throws IOException {
+        TestNode joiner = joinALargeCluster();
+        node(caller).keys.expedite(target);
+        deliver();
+
+        assertThat(node(caller).sendsTo()).contains(vtep(target));
+        assertThat(node(target).sendsTo()).contains(vtep(caller));
+        assertThat(joiner.keys.protection()).hasSize(2);
+    }
+
+    @Test
+    void aLostRequestToHurryIsRepeatedAtTheNextPoll() throws IOException {
+        TestNode joiner = joinALargeCluster();
+        joiner.keys.expedite("b");
+        messages.clear();
+        nowNanos += TICK.toNanos();
+        joiner.thread.tick.run();
+        deliver();
+
+        assertThat(joiner.sendsTo()).contains(vtep("b"));
+    }
+
+    @Test
+    void aSilentPeerIsAskedToHurryOnlyWhileThePacketIsHeldAndAnEarlierVersionNever() throws IOException {
+        TestNode joiner = joinALargeCluster();
+        earlierVersions.add("b");
+        joiner.keys.expedite("b");
+        joiner.keys.expedite("z0");
+        pass(UrgentPeers.LIFETIME);
+        assertThat(askedToHurry).containsExactly("z0");
+
+        askedToHurry.clear();
+        pass(TICK);
+        assertThat(askedToHurry).isEmpty();
     }
 }

@@ -1,0 +1,34 @@
+package io.dunlin.node.state.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LargeClusterTest {
+    private static final NodeRecord EARLIER = NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 1).withPolicies();
+    private static final List<Row> NODES = List.of(
+            row("a", EARLIER.withExpeditedKeys(), false),
+            row("b", EARLIER.withExpeditedKeys(), false),
+            row("behind-nat", EARLIER.withExpeditedKeys(), true),
+            row("earlier", EARLIER, false));
+
+    private static Row row(String name, NodeRecord node, boolean isOutboundOnly) {
+        var paths = new NodeRecord.Paths(Bytes.wrap(new byte[32]), isOutboundOnly, false, false, 1500, List.of());
+        return new Row(NodeRecord.TABLE, name, node.with(paths).encode(), name, 1, 1);
+    }
+
+    @Test
+    void theKeysOfEarlierVersionsAndOfOutboundOnlyNodesAreNotDeferred() {
+        assertThat(LargeCluster.keyedOnDemand("a", NODES)).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void anOutboundOnlyNodeDefersNoKeys() {
+        assertThat(LargeCluster.keyedOnDemand("behind-nat", NODES)).isEmpty();
+    }
+}
