@@ -55,8 +55,8 @@ class Jvms(Hosts):
         self.answer(name, START_TIMEOUT)
         return process
 
-    def launch(self, name, host, flags, program, *arguments, jdk=None):
-        command = ["ip", "netns", "exec", self.ns(host), f"{jdk or self.jdk}/bin/java", *flags, "-cp", self.class_path,
+    def launch(self, name, host, flags, program, *arguments, jdk=None, class_path=None):
+        command = ["ip", "netns", "exec", self.ns(host), f"{jdk or self.jdk}/bin/java", *flags, "-cp", class_path or self.class_path,
                    program, *arguments]
         with open(self.directory / f"{name}.log", "w") as log:
             process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True,
