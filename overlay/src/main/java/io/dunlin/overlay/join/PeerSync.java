@@ -28,7 +28,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private static final Duration GUEST_TIMEOUT = Duration.ofSeconds(20);
 
     /** How many peers of a large cluster are asked for its state at once. Each sends a digest of every member. */
-    private static final int STATE_SOURCES = 3;
+    private static final int STATE_SOURCES = 1;
 
     /** How many peers of a large cluster are asked to confirm at once, so that their answers fit the socket's buffer. */
     private static final int CONFIRMATIONS_PER_ROUND = 32;
