@@ -1,5 +1,6 @@
 package io.dunlin.overlay.join;
 
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.Map;
 import java.util.Optional;
 import io.dunlin.node.state.join.LargeCluster;
@@ -52,7 +53,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private Map<String, Boolean> fetchState() throws InterruptedException {
         Optional<LargeCluster> large = node.peers().largeCluster();
         return large.isPresent()
-                ? large.get().synchronize(STATE_SOURCES, Set.of())
+                ? large.get().synchronize(STATE_SOURCES, Set.of(), ThreadLocalRandom.current())
                 : node.peers().synchronize();
     }
 
@@ -90,7 +91,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
             if (large != null && !hasManagers) {
                 PeerConfirmation.of(node)
                         .awaitRest(
-                                confirmed -> large.synchronize(CONFIRMATIONS_PER_ROUND, confirmed),
+                                confirmed -> large.synchronize(CONFIRMATIONS_PER_ROUND, confirmed, ThreadLocalRandom.current()),
                                 result.confirmed(),
                                 begin + PeerConfirmation.STRAGGLER_TIMEOUT.toNanos());
                 deferred = large.keyedOnDemand();

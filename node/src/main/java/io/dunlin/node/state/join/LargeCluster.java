@@ -1,5 +1,6 @@
 package io.dunlin.node.state.join;
 
+import java.util.Random;
 import java.util.List;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.gossip.Row;
@@ -28,10 +29,10 @@ public final class LargeCluster {
     }
 
     /** Compares this node's view with that of random live peers, as {@link ClusterMember#synchronize()} does. */
-    public Map<String, Boolean> synchronize(int count, Set<String> except) throws InterruptedException {
+    public Map<String, Boolean> synchronize(int count, Set<String> except, Random random) throws InterruptedException {
         var peers = new ArrayList<>(member.livePeers());
         peers.removeAll(except);
-        Collections.shuffle(peers);
+        Collections.shuffle(peers, random);
         return member.synchronize(peers.subList(0, Math.min(count, peers.size())));
     }
 
