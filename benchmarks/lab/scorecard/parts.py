@@ -22,7 +22,17 @@ PARTS = [
             Figure("On Java 17", "stream", "agent-17", "agent", "An older linker", 66),
         ],
     }),
-    Part("agent", f"{BRIEFLY} --warm-up 10 --rows stream,host-stream,host-connect", 2, {"agent": [
+    Part("start", f"--rounds {ROUNDS} --tuned", 6, {"start": [
+        Figure("Time before `main`, s", "main", "agent", "plain", "Loading and compiling classes", 72, subtracts=True),
+        Figure("The same with 200 members, against 10", "main", "large", "agent", "Reading every member's state", 80),
+        Figure("The JVM's CPU time until then, likewise", "cpu", "large", "agent"),
+        Figure("Spring Boot's first response, s", "spring", "agent", "plain"),
+        Figure("The same with the agent and only C1", "spring", "agent-c1", "plain"),
+        Figure("The same with an AOT cache on both sides", "spring", "agent-aot", "plain-aot"),
+        Figure("Resident memory, MB", "memory", "agent", "plain", subtracts=True),
+    ]}),
+    Part("agent", f"{BRIEFLY} --warm-up 10 --rows jar,stream,host-stream,host-connect", 2, {"agent": [
+        Figure("Size of the jar, MB", "jar", "agent", None),
         Figure("One overlay stream against TUN devices, Gbit/s", "stream", "agent", "device"),
         Figure("One host stream, Gbit/s", "host-stream", "agent", "plain"),
         Figure("New host connections, thousand/s", "host-connect", "agent", "plain", "Not profiled"),

@@ -1,9 +1,9 @@
 package io.dunlin.node;
 
-import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,11 +1,11 @@
 package io.dunlin.agent.patch;
 
-import java.util.List;
 import io.dunlin.agent.patch.bytecode.Patcher;
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
 import java.util.EnumSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

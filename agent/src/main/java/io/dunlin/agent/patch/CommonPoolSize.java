@@ -43,9 +43,11 @@ final class CommonPoolSize implements LateProperties {
     /** Copies the counters of a new pool. The first task needs the lock to create its queue, so it sees all of them or none. */
     private boolean resizeIfUnused(int size) throws ReflectiveOperationException {
         int spares = field("COMMON_MAX_SPARES", int.class).getInt(null);
-        var model = new ForkJoinPool(size, pool.getFactory(), null, false, 0, size + spares, 1, null, 1, TimeUnit.MINUTES);
+        var model =
+                new ForkJoinPool(size, pool.getFactory(), null, false, 0, size + spares, 1, null, 1, TimeUnit.MINUTES);
         Class<?> queue = javaBase.type("java.util.concurrent.ForkJoinPool$WorkQueue");
-        var lock = (ReentrantLock) field("registrationLock", ReentrantLock.class).get(pool);
+        var lock =
+                (ReentrantLock) field("registrationLock", ReentrantLock.class).get(pool);
         lock.lock();
         try {
             var queues = (Object[]) field("queues", queue.arrayType()).get(pool);
@@ -53,7 +55,8 @@ final class CommonPoolSize implements LateProperties {
             if (queues.length == 1 || Arrays.stream(queues).anyMatch(Objects::nonNull)) {
                 return false;
             }
-            for (Field counter : List.of(field("bounds", int.class), field("mode", int.class), field("ctl", long.class))) {
+            for (Field counter :
+                    List.of(field("bounds", int.class), field("mode", int.class), field("ctl", long.class))) {
                 counter.set(pool, counter.get(model));
             }
             return true;

@@ -1,9 +1,9 @@
 package io.dunlin.agent.patch;
 
-import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
+import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -64,18 +64,18 @@ final class NamePatches implements PatchGroup {
                         values -> values[0] instanceof InetAddress address && overlay.contains(address)
                                 ? names.nameOf(address)
                                 : null,
-                LOCAL_HOST, values -> {
-                    properties.onLookup();
-                    return Caller.isAgent() ? null : names.localHost();
-                },
+                LOCAL_HOST,
+                        values -> {
+                            properties.onLookup();
+                            return Caller.isAgent() ? null : names.localHost();
+                        },
                 REACHABLE,
                         values -> isReachable(
                                 overlay, (InetAddress) values[0], (NetworkInterface) values[1], (int) values[2], (int)
                                         values[3]));
     }
 
-    private InetAddress @Nullable [] forward(OverlayNames names, @Nullable String name)
-            throws UnknownHostException {
+    private InetAddress @Nullable [] forward(OverlayNames names, @Nullable String name) throws UnknownHostException {
         properties.onLookup();
         if (name == null) {
             return null;

@@ -1,16 +1,16 @@
 package io.dunlin.agent.patch;
 
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Locale;
-import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
+import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import java.io.IOException;
 import java.security.Security;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -18,7 +18,8 @@ final class SeedSource implements LateProperties {
     private static final Patch SEED = Patch.before("static " + PACKAGE + "SeedGenerator.generateSeed([B)V");
     private static final Patch NATIVE_SEED = Patch.before(PACKAGE + "NativePRNG.engineGenerateSeed(I)[B");
 
-    // The JDK takes the default algorithm of the provider named SUN from a constant, but asks any other provider for its own.
+    // The JDK takes the default algorithm of the provider named SUN from a constant, but asks any other provider for
+    // its own.
     private static final String CHOOSE = "java.security.SecureRandom.getDefaultPRNG(Z[B)V";
     private static final Patch PROVIDER_NAME = Patch.afterCall(CHOOSE, "java.security.Provider.getName");
     private static final Patch DEFAULT_SERVICE =
@@ -41,7 +42,9 @@ final class SeedSource implements LateProperties {
                         PROVIDER_NAME, _ -> applies() ? "" : null,
                         DEFAULT_SERVICE,
                                 values -> values[3] instanceof Provider.Service service
-                                                && service.getProvider().getName().equals("SUN")
+                                                && service.getProvider()
+                                                        .getName()
+                                                        .equals("SUN")
                                         ? service.getProvider().getService(service.getType(), algorithm)
                                         : null));
     }
@@ -49,7 +52,8 @@ final class SeedSource implements LateProperties {
     @Override
     public boolean apply(String name, String value) throws ReflectiveOperationException {
         // As in the JDK, the system property overrides the security property.
-        if (name.equals(SYSTEM_PROPERTY) || System.getProperty(SYSTEM_PROPERTY, "").isEmpty()) {
+        if (name.equals(SYSTEM_PROPERTY)
+                || System.getProperty(SYSTEM_PROPERTY, "").isEmpty()) {
             generator = open.newInstance(value);
             algorithm = value.equals("file:/dev/random") || value.equals("file:/dev/urandom") ? "NativePRNG" : "DRBG";
         }

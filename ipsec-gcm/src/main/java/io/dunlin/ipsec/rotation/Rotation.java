@@ -1,6 +1,5 @@
 package io.dunlin.ipsec.rotation;
 
-import java.util.LinkedHashSet;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.exchange.Fragments;
 import io.dunlin.ipsec.exchange.HybridKem;
@@ -10,6 +9,7 @@ import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -455,9 +455,8 @@ public final class Rotation implements AutoCloseable {
 
     /** Advances the key exchanges, and returns the peers with a new pair key. */
     private List<Peer> exchangeKeys(boolean isTick, Set<Peer> senders, long nowNanos) {
-        List<Peer> completed = exchanges == null
-                ? List.of()
-                : exchanges.advance(boot(), ring, isTick, senders, nowNanos);
+        List<Peer> completed =
+                exchanges == null ? List.of() : exchanges.advance(boot(), ring, isTick, senders, nowNanos);
         isTableStale |= !completed.isEmpty();
         return completed;
     }

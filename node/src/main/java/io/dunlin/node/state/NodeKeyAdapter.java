@@ -1,6 +1,5 @@
 package io.dunlin.node.state;
 
-import io.dunlin.node.state.records.NodeRecord;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
@@ -12,6 +11,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;

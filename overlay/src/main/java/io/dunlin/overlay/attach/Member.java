@@ -227,7 +227,8 @@ public final class Member implements Closeable {
     /** Takes the last step on this thread. */
     public void awaitPeers(Attached attached) throws IOException, InterruptedException {
         var peers = new PeerSync(attached.node(), settings, progress);
-        peers.awaitPeers(attached.network().spec().isEncrypted(), attached.membership().isPresent());
+        peers.awaitPeers(
+                attached.network().spec().isEncrypted(), attached.membership().isPresent());
         for (Problem problem : attached.node().health().problems()) {
             if (problem.kind().equals(Problem.FATAL)) {
                 throw new IOException(problem.subject() + ": " + problem.detail());
@@ -301,7 +302,7 @@ public final class Member implements Closeable {
             }
             String message = OneLine.of(e);
             boolean isKnownAsPlaintext = node.pools().networks().stream()
-                            .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
+                    .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
             boolean isPlaintext = e instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
             throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
         }

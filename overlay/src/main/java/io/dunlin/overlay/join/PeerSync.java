@@ -1,17 +1,17 @@
 package io.dunlin.overlay.join;
 
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.Map;
-import java.util.Optional;
-import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
@@ -91,7 +91,8 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
             if (large != null && !hasManagers) {
                 PeerConfirmation.of(node)
                         .awaitRest(
-                                confirmed -> large.synchronize(CONFIRMATIONS_PER_ROUND, confirmed, ThreadLocalRandom.current()),
+                                confirmed -> large.synchronize(
+                                        CONFIRMATIONS_PER_ROUND, confirmed, ThreadLocalRandom.current()),
                                 result.confirmed(),
                                 begin + PeerConfirmation.STRAGGLER_TIMEOUT.toNanos());
                 deferred = large.keyedOnDemand();
@@ -137,5 +138,4 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private static boolean hasPassed(long begin, Duration time) {
         return System.nanoTime() - begin >= time.toNanos();
     }
-
 }

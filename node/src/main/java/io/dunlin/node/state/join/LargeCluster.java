@@ -1,14 +1,14 @@
 package io.dunlin.node.state.join;
 
-import java.util.Random;
-import java.util.List;
-import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.gossip.Row;
+import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -44,7 +44,9 @@ public final class LargeCluster {
     static Set<String> keyedOnDemand(String self, List<Row> rows) {
         Set<String> nodes = rows.stream()
                 .filter(row -> row.key().equals(row.owner()))
-                .filter(row -> NodeRecord.decode(row.value()).filter(LargeCluster::isPrompt).isPresent())
+                .filter(row -> NodeRecord.decode(row.value())
+                        .filter(LargeCluster::isPrompt)
+                        .isPresent())
                 .map(Row::owner)
                 .collect(Collectors.toSet());
         return nodes.contains(self) ? nodes : Set.of();

@@ -134,7 +134,8 @@ public record NodeRecord(
             return new NodeRecord(clusterPort, List.of(address), discriminator, true, null, null, false, false);
         }
         var freePort = new FreePort(ownPort, List.of(address));
-        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false, false);
+        return new NodeRecord(
+                clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false, false);
     }
 
     /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
@@ -147,8 +148,17 @@ public record NodeRecord(
                         reachesFreePorts,
                         null,
                         support,
-                        enforcesPolicies, expeditesKeys)
-                : new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, support, enforcesPolicies, expeditesKeys);
+                        enforcesPolicies,
+                        expeditesKeys)
+                : new NodeRecord(
+                        port,
+                        vteps,
+                        discriminator,
+                        reachesFreePorts,
+                        freePort,
+                        support,
+                        enforcesPolicies,
+                        expeditesKeys);
     }
 
     /** Returns this record with support for access policies. */

@@ -1,9 +1,9 @@
 package io.dunlin.node.packet.path;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeClusterTest {
-    private static final NodeRecord EARLIER = NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 1).withPolicies();
+    private static final NodeRecord EARLIER =
+            NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 1).withPolicies();
     private static final List<Row> NODES = List.of(
             row("a", EARLIER.withExpeditedKeys(), false),
             row("b", EARLIER.withExpeditedKeys(), false),

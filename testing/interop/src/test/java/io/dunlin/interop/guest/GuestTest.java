@@ -1,7 +1,5 @@
 package io.dunlin.interop.guest;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -19,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class GuestTest {
@@ -64,7 +64,8 @@ class GuestTest {
         host.write("hosts", "127.0.0.9 localhost\n::1 localhost\n127.0.0.1 shop.test\n");
         String[] arguments = settings.split(" ", -1);
         Child plain = host.java(LateSettings.class, arguments).start();
-        Child guest = host.java(LateSettings.class, arguments).agent("name=guest").start();
+        Child guest =
+                host.java(LateSettings.class, arguments).agent("name=guest").start();
 
         assertThat(guest.awaitValue("effects -> "))
                 .isEqualTo(plain.awaitValue("effects -> "))

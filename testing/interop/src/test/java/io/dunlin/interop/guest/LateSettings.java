@@ -60,7 +60,8 @@ public final class LateSettings {
                 var channel = ServerSocketChannel.open().bind(null);
                 var asynchronous = AsynchronousServerSocketChannel.open().bind(null);
                 var datagrams = new DatagramSocket(0)) {
-            var packet = new DatagramPacket(new byte[1], 1, new InetSocketAddress("127.0.0.1", datagrams.getLocalPort()));
+            var packet =
+                    new DatagramPacket(new byte[1], 1, new InetSocketAddress("127.0.0.1", datagrams.getLocalPort()));
             datagrams.setSoTimeout(TIMEOUT_MILLIS);
             datagrams.send(packet);
             datagrams.receive(packet);
@@ -75,7 +76,9 @@ public final class LateSettings {
 
     private static List<Object> describe(InetSocketAddress bound) throws IOException {
         return List.of(
-                bound.getAddress().getHostAddress(), accepts("127.0.0.1", bound.getPort()), accepts("::1", bound.getPort()));
+                bound.getAddress().getHostAddress(),
+                accepts("127.0.0.1", bound.getPort()),
+                accepts("::1", bound.getPort()));
     }
 
     private static boolean accepts(String address, int port) throws IOException {
