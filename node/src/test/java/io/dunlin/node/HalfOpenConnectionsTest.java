@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -41,10 +42,11 @@ class HalfOpenConnectionsTest {
             Endpoint server = onB.attach(serverSpec);
             ServerSocket listener = server.serverSocketFactory().createServerSocket(80);
             Socket old = client.socketFactory().createSocket(peer, 80);
-            assertThat(listener.accept().isConnected()).isTrue();
+            Socket forgotten = listener.accept();
 
             route.close(); // The RST is lost, as if the process had been killed.
             server.close();
+            Reference.reachabilityFence(forgotten); // The garbage collector would have closed it with a FIN.
             onB.remote(toClient);
             listener = onB.attach(serverSpec).serverSocketFactory().createServerSocket(80);
             Socket fresh = client.socketFactory().createSocket(peer, 80);

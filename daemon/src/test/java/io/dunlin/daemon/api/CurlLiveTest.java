@@ -61,7 +61,7 @@ class CurlLiveTest extends NodeUnderControl {
         assertThat(curl("/v1/remove-network", "-d", "{\"network\":\"backend\"}"))
                 .endsWith("400");
         assertThat(curl("/v1/create-network", "-d", "{")).contains("not JSON").endsWith("400");
-        assertThat(curl("/v1/create-network", "-d", " ".repeat(70_000)))
+        assertThat(curl("/v1/remove-network", "-d", " ".repeat(70_000)))
                 .contains("the request is too large")
                 .endsWith("400");
         assertThat(curl("/v1/status", "-X", "DELETE")).contains("expected GET or POST");
