@@ -7,6 +7,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.ipsec.KeyDerivation;
+import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -124,7 +125,8 @@ final class RelayCapture {
                     in.getLong();
                     byte[] key = take(in, in.get());
                     ringKeys.put(epoch, key);
-                    keys.install(KeyDerivation.derive(key, epoch, "gossip"));
+                    byte[] derived = KeyDerivation.derive(key, epoch, "gossip");
+                    keys.install(Hkdf.derive(joinKey, new byte[0], derived.length, derived));
                 } else if (versionAndType >> 8 == 2) {
                     fragments.add(in);
                 }
