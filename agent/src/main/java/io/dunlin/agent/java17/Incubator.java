@@ -29,6 +29,8 @@ final class Incubator {
     private static final MethodType REGISTERS =
             MethodType.methodType(long.class, long.class, long.class, long.class, long.class, long.class, long.class);
 
+    private static final Map<String, MethodHandle> LIBC = new ConcurrentHashMap<>();
+
     private Incubator() {}
 
     /** Returns an address as a {@code MemoryAddress}. */
@@ -59,8 +61,7 @@ final class Incubator {
 
     /** Calls a function of the C library that has at most two integers or pointers as parameters. This is slow. */
     static long callLibc(String name, long first, long second) {
-        long function = find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name));
-        MethodHandle handle = link(function, REGISTERS);
+        MethodHandle handle = LIBC.computeIfAbsent(name, Incubator::linkLibc);
         try {
             return (long) handle.invokeExact(first, second, 0L, 0L, 0L, 0L);
         } catch (RuntimeException | Error e) {
@@ -68,6 +69,10 @@ final class Incubator {
         } catch (Throwable e) {
             throw new IllegalStateException(name + " failed", e);
         }
+    }
+
+    private static MethodHandle linkLibc(String name) {
+        return link(find(name).orElseThrow(() -> new NoSuchElementException("Symbol not found: " + name)), REGISTERS);
     }
 
     /** Links a function whose parameters and result are {@code int} or {@code long} values. */
