@@ -19,7 +19,7 @@ PARTS = [
             Figure("With ipsec-mb, Gbit/s", "stream", "agent-ipsec-mb", "agent"),
             Figure("With the JDK's cipher", "stream", "agent-jdk", "agent", "Set-up and copies for each packet", 16),
             Figure("On Java 21", "stream", "agent-21", "agent"),
-            Figure("On Java 17", "stream", "agent-17", "agent", "An older linker", 66),
+            Figure("On Java 17", "stream", "agent-17", "agent"),
         ],
     }),
     Part("start", f"--rounds {ROUNDS} --tuned", 6, {"start": [

@@ -211,7 +211,7 @@ class ReverseProxiesNamespaceTest {
         assertForwarded(url, "10.1.0.");
 
         swarm.host(1).command("service", "rm", "web");
-        // gets a new address, because the old one is quarantined for a minute
+        // gets a new address, because the old one is quarantined for a while
         swarm.host(1).command("service", "create", "--network", "backend", "web");
         awaitAnswers(url, BOTH);
 
