@@ -89,6 +89,9 @@ public final class Launcher {
             IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
                     .forEach(Console::warn);
             options.cipherDirectory().ifPresent(CipherLibrary::loadFrom);
+            if (options.log() == Console.Level.DEBUG) {
+                CipherLibrary.logMissingEngines();
+            }
             return launcher.start(options);
         } catch (ExecutionException
                 | IOException
