@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -46,7 +45,7 @@ class HalfOpenConnectionsTest {
 
             route.close(); // The RST is lost, as if the process had been killed.
             server.close();
-            Reference.reachabilityFence(forgotten); // The garbage collector would have closed it with a FIN.
+            forgotten.close(); // Without a reference, the garbage collector could have closed it earlier, with a FIN.
             onB.remote(toClient);
             listener = onB.attach(serverSpec).serverSocketFactory().createServerSocket(80);
             Socket fresh = client.socketFactory().createSocket(peer, 80);
