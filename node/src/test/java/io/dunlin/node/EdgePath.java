@@ -56,13 +56,17 @@ final class EdgePath implements Closeable {
         return new Ends<>(dialed, accepted);
     }
 
-    Ends<DatagramSocket> datagrams() throws IOException {
+    DatagramSocket sender() throws IOException {
         DatagramSocket sender = open(client, DatagramSocket::new);
-        DatagramSocket receiver = open(server, () -> new DatagramSocket(target.getPort()));
         sender.connect(target);
         sender.setSoTimeout(TIMEOUT_MILLIS);
+        return sender;
+    }
+
+    Ends<DatagramSocket> datagrams() throws IOException {
+        DatagramSocket receiver = open(server, () -> new DatagramSocket(target.getPort()));
         receiver.setSoTimeout(TIMEOUT_MILLIS);
-        return new Ends<>(sender, receiver);
+        return new Ends<>(sender(), receiver);
     }
 
     boolean ping(int bytes) {

@@ -45,7 +45,7 @@ enum EdgeScenario {
             case CLIENT_KEEPS_ALIVE_AND_SERVER_VANISHES -> keepAlive(path.connect(), () -> path.silence(false));
             case SERVER_KEEPS_ALIVE_AND_CLIENT_VANISHES -> keepAlive(swap(path.connect()), () -> path.silence(true));
             case CLOSED_TCP_PORT -> observe(() -> read(path.dial()));
-            case CLOSED_UDP_PORT -> closedPort(path.datagrams());
+            case CLOSED_UDP_PORT -> closedPort(path.sender());
             case DATAGRAMS_OF_ALL_SIZES -> echoAllSizes(path.datagrams());
             case EMPTY_DATAGRAM -> sendEmpty(path.datagrams());
             case FRAGMENTED_PING -> path.ping(4000) ? "is answered" : HANGS;
@@ -141,10 +141,10 @@ enum EdgeScenario {
         return packet;
     }
 
-    private static String closedPort(Ends<DatagramSocket> ends) throws Exception {
-        ends.server().close();
-        ends.client().send(new DatagramPacket(new byte[1], 1));
-        return observe(() -> "receives " + receive(ends.client()).getLength() + " bytes");
+    /** The port is never bound, because a process that another scenario is starting would briefly keep it open. */
+    private static String closedPort(DatagramSocket client) throws Exception {
+        client.send(new DatagramPacket(new byte[1], 1));
+        return observe(() -> "receives " + receive(client).getLength() + " bytes");
     }
 
     private static String sendEmpty(Ends<DatagramSocket> ends) throws Exception {
