@@ -130,9 +130,12 @@ check_wine() {
 fetch_aarch64() {
     debian trixie qemu-user qemu-user
     DEBIAN_ARCHITECTURE=arm64 debian trixie arm64 openjdk-25-jre-headless libc6 libstdc++6 libgcc-s1 zlib1g libssl3t64 libzstd1
-    local link
+    DEBIAN_ARCHITECTURE=arm64 debian bookworm arm64-17 openjdk-17-jre-headless
+    local link root
     ln -sfn usr/lib "$cache/arm64/lib"
-    find "$cache/arm64" -type l -lname '/etc/*' | while read -r link; do ln -sfn "$cache/arm64$(readlink "$link")" "$link"; done
+    for root in "$cache"/arm64{,-17}; do
+        find "$root" -type l -lname '/etc/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
+    done
 }
 
 check_aarch64() {
@@ -140,6 +143,11 @@ check_aarch64() {
     library call "${java[@]}" "$NATIVE"
     printed '^uses linux.* and OpenSSL'
     agent '' "${java[@]}"
+
+    java[-1]=$cache/arm64-17/usr/lib/jvm/java-17-openjdk-arm64/bin/java
+    agent '' "${java[@]}"
+    never_printed portable
+    printed 'engine: OpenSSL'
 }
 
 fetch_old-kernel() {
