@@ -62,7 +62,7 @@ public final class HeldPackets {
 
     private Listener listener = (_, _) -> {};
 
-    /** Is told of a VTEP when a packet is queued for it while no other is. */
+    /** Is notified when a packet is queued for a VTEP that had none waiting. */
     public interface Listener {
         void onFirstPacket(long vtepHigh, long vtepLow);
     }
