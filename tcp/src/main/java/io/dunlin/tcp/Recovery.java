@@ -131,7 +131,9 @@ final class Recovery {
         }
         measure(ack, isNew, nowNanos);
         hasAdvancedSinceTimeout |= isNew;
-        if (spurious.isProvenBy(ack, recoveryPoint)) {
+        // A timeout marks everything as lost, but is evidence only about the first segment.
+        boolean hasArrived = phase == Phase.AFTER_TIMEOUT ? isNew : !scoreboard.hasLost();
+        if (spurious.isProvenBy(ack, recoveryPoint, hasArrived)) {
             undo();
         }
         respondToSignals(ack, isDuplicate, next);

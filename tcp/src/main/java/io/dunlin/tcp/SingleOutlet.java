@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.TcpHeader;
  * An output device without offloads. It completes the checksum of each segment and passes the segment to a
  * {@link PacketSink}, reusing one buffer.
  */
-final class SingleOutlet implements Outlet {
+class SingleOutlet implements Outlet {
     private static final int MAX_PACKET = 65_535;
 
     private final Memory packet = Memory.of(new byte[MAX_PACKET]);

@@ -2,9 +2,10 @@ package io.dunlin.tcp;
 
 /**
  * Detects that a loss recovery was needless, because the segments were only reordered or delayed. A pause of the peer's
- * JVM is a common cause. There are two kinds of evidence:
+ * JVM is a common cause. There are three kinds of evidence:
  *
  * <ul>
+ *   <li>The missing data is acknowledged while the first retransmission still waits for the {@link Outlet}.
  *   <li>The ACKs for the retransmitted segments echo timestamps from before the first retransmission (RFC 3522).
  *   <li>The peer reports every retransmitted byte as a duplicate (RFC 3708).
  * </ul>
@@ -57,11 +58,18 @@ final class SpuriousLoss {
      * Returns whether this ACK proves the recovery needless. That happens at most once per recovery.
      *
      * @param recoveryPoint the end of the data that the recovery concerned
+     * @param hasArrived whether the data whose absence started the recovery is acknowledged
      */
-    boolean isProvenBy(Segment ack, int recoveryPoint) {
-        if (!isUndecided || !hasRetransmitted) {
+    boolean isProvenBy(Segment ack, int recoveryPoint, boolean hasArrived) {
+        if (!isUndecided) {
             return false;
         }
+        boolean isProven = hasRetransmitted ? refutesRetransmissions(ack, recoveryPoint) : hasArrived;
+        isUndecided = !isProven;
+        return isProven;
+    }
+
+    private boolean refutesRetransmissions(Segment ack, int recoveryPoint) {
         SegmentOptions options = ack.options;
         boolean isProven = false;
         if (awaitsEcho && Sequence.isAfter(ack.acknowledgment, firstSequence)) {
@@ -74,7 +82,6 @@ final class SpuriousLoss {
             neededBytes -= options.right[0] - options.left[0];
             isProven |= neededBytes == 0;
         }
-        isUndecided = !isProven;
         return isProven;
     }
 }

@@ -193,6 +193,30 @@ class CongestionRulesTest {
         assertThat(script.waiting() >= 10).isEqualTo(isReordered);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, true", "1, false"})
+    void aReductionIsUndoneIfAllMissingSegmentsArriveBeforeTheirRetransmission(int acknowledged, boolean isUndone) {
+        upload();
+        script.all();
+        script.withFullOutlet(() -> {
+            script.sackLeft = script.own + 2 * SEGMENT;
+            script.sackRight = script.own + 10 * SEGMENT;
+            script.advanceTime(10).acknowledge(0);
+            script.sackRight = script.sackLeft;
+            script.acknowledge(acknowledged * SEGMENT);
+        });
+        assertThat(script.waiting()).isEqualTo(isUndone ? 12 : 7);
+    }
+
+    @Test
+    void aTimeoutIsUndoneIfAnAckArrivesBeforeTheRetransmission() {
+        script.offersSack = false;
+        upload();
+        script.all();
+        script.withFullOutlet(() -> script.advanceTime(300).acknowledge(SEGMENT));
+        assertThat(sentOffsets()).containsExactly(10, 11);
+    }
+
     @Test
     void aDuplicateOfLaterDataDoesNotUndoARealLoss() {
         var spurious = new SpuriousLoss();
@@ -203,7 +227,7 @@ class CongestionRulesTest {
         ack.options.blocks = 1;
         ack.options.left[0] = 20 * SEGMENT;
         ack.options.right[0] = 21 * SEGMENT;
-        assertThat(spurious.isProvenBy(ack, 10 * SEGMENT)).isFalse();
+        assertThat(spurious.isProvenBy(ack, 10 * SEGMENT, true)).isFalse();
     }
 
     @Test

@@ -33,6 +33,7 @@ final class ScriptedPeer {
     private final Queue<Segment> sent = new ArrayDeque<>();
     private final SegmentWriter peer;
     private long now;
+    private boolean isOutletFull;
 
     /** The peer's timestamp value, or 0 if it does not use timestamps. */
     int timestamp;
@@ -64,14 +65,20 @@ final class ScriptedPeer {
     }
 
     ScriptedPeer(BufferBudget budget) {
-        var outlet = new SingleOutlet((packet, bytes) -> {
-            var segment = new Segment();
-            assertThat(segment.read(Memory.of(packet.toArray(0, bytes)), 20, bytes - 20))
-                    .isTrue();
-            // For outgoing segments, this records whether they are ECN-capable.
-            segment.isMarked = Ecn.of(packet, 0) == Ecn.ECT_0;
-            sent.add(segment);
-        });
+        var outlet =
+                new SingleOutlet((packet, bytes) -> {
+                    var segment = new Segment();
+                    assertThat(segment.read(Memory.of(packet.toArray(0, bytes)), 20, bytes - 20))
+                            .isTrue();
+                    // For outgoing segments, this records whether they are ECN-capable.
+                    segment.isMarked = Ecn.of(packet, 0) == Ecn.ECT_0;
+                    sent.add(segment);
+                }) {
+                    @Override
+                    public int segments() {
+                        return isOutletFull ? 0 : 1;
+                    }
+                };
         tcp = new TcpStack(List.of(HOST), 1500, new Random(1), outlet, budget);
         peer = new SegmentWriter(
                 new SingleOutlet((packet, bytes) -> tcp.take(Memory.of(packet.toArray(0, bytes)), bytes, now)));
@@ -148,6 +155,14 @@ final class ScriptedPeer {
         now = end;
         tcp.at(now);
         return this;
+    }
+
+    /** Runs the events while the host's output device accepts no data, and then lets the host send. */
+    void withFullOutlet(Runnable events) {
+        isOutletFull = true;
+        events.run();
+        isOutletFull = false;
+        tcp.resume(now);
     }
 
     /** Returns the next segment that the host sent. */
