@@ -24,7 +24,7 @@ final class ConnectionMemory {
      * The heap memory used by a connection's objects and table entries, in bytes. {@code IdleConnectionTest} verifies
      * that this value is an upper bound.
      */
-    static final int OBJECT_OVERHEAD = 1400;
+    static final int OBJECT_OVERHEAD = 1440;
 
     private static final long NEVER = Long.MAX_VALUE;
 
