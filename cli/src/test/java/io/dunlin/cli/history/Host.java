@@ -1,5 +1,7 @@
 package io.dunlin.cli.history;
 
+import io.dunlin.cli.OwnProgram;
+import java.util.ArrayList;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,21 +73,10 @@ final class Host {
                             disk.resolve("pools"),
                             workload,
                             lab.path(workload)));
-            node = new ProcessBuilder(List.of(
-                            "ip",
-                            "netns",
-                            "exec",
-                            lab.path(name).getFileName().toString(),
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "--enable-native-access=ALL-UNNAMED",
-                            "-Xmx128m",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            "io.dunlin.cli.Main",
-                            "run",
-                            "--config",
-                            file.toString()))
+            var command = new ArrayList<>(
+                    List.of("ip", "netns", "exec", lab.path(name).getFileName().toString()));
+            command.addAll(OwnProgram.command("run", "--config", file.toString()));
+            node = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                     .start();
