@@ -53,6 +53,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         String name = "exec-" + ProcessHandle.current().pid();
         Path socket = nodeOptions.socket();
+        ControlClient.connect(socket).close(); // Without a node, the host is left untouched.
         ip("netns", "add", name);
         var isCleanedUp = new AtomicBoolean();
         Runnable cleanUp = () -> {
