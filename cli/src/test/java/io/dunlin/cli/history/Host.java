@@ -1,7 +1,6 @@
 package io.dunlin.cli.history;
 
 import io.dunlin.cli.OwnProgram;
-import java.util.ArrayList;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
