@@ -10,6 +10,7 @@ import org.slf4j.helpers.BasicMarkerFactory;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.NOPMDCAdapter;
+import org.slf4j.spi.LocationAwareLogger;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
@@ -90,11 +91,12 @@ public final class ConsoleProvider implements SLF4JServiceProvider, ILoggerFacto
                 String pattern,
                 Object @Nullable [] values,
                 @Nullable Throwable failure) {
-            Console.Level severity = switch (level) {
-                case ERROR -> Console.Level.ERROR;
-                case WARN -> Console.Level.WARN;
-                case INFO -> Console.Level.INFO;
-                case DEBUG, TRACE -> Console.Level.DEBUG;
+            // A switch over the enum would initialize a synthetic class, which fails for good if the heap is full.
+            Console.Level severity = switch (level.toInt()) {
+                case LocationAwareLogger.ERROR_INT -> Console.Level.ERROR;
+                case LocationAwareLogger.WARN_INT -> Console.Level.WARN;
+                case LocationAwareLogger.INFO_INT -> Console.Level.INFO;
+                default -> Console.Level.DEBUG;
             };
             Console.log(severity, MessageFormatter.basicArrayFormat(pattern, values), failure);
         }

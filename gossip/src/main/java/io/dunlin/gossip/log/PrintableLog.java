@@ -22,6 +22,12 @@ import org.slf4j.spi.LocationAwareLogger;
  * {@code overlay-node}. They reach SLF4J only if that is the {@link DefaultListener}.
  */
 public final class PrintableLog {
+    static {
+        // The first message often reports a full heap, and a class whose initializer fails is unusable for good
+        // (JLS 12.4.2). This call initializes the classes of SLF4J that a message needs.
+        var _ = MessageFormatter.format("{}", Level.ERROR);
+    }
+
     private final Logger log;
 
     PrintableLog(Logger log) {
@@ -79,11 +85,11 @@ public final class PrintableLog {
             aware.log(null, PrintableLog.class.getName(), level.toInt(), line.getMessage(), null, line.getThrowable());
             return;
         }
-        switch (level) {
-            case ERROR -> log.error(message, values);
-            case WARN -> log.warn(message, values);
-            case INFO -> log.info(message, values);
-            case DEBUG, TRACE -> log.debug(message, values);
+        switch (level.toInt()) { // A switch over the enum would initialize a synthetic class.
+            case LocationAwareLogger.ERROR_INT -> log.error(message, values);
+            case LocationAwareLogger.WARN_INT -> log.warn(message, values);
+            case LocationAwareLogger.INFO_INT -> log.info(message, values);
+            default -> log.debug(message, values);
         }
     }
 
