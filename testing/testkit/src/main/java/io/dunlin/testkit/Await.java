@@ -31,10 +31,15 @@ public final class Await {
      * @throws AssertionError if the condition is still false after one minute
      */
     public static void await(Supplier<String> state, BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        await(TIMEOUT, state, condition);
+    }
+
+    /** Waits like {@link #await(Supplier, BooleanSupplier)}, but with the given timeout. */
+    public static void await(Duration timeout, Supplier<String> state, BooleanSupplier condition) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("condition not met within one minute: " + state.get());
+                throw new AssertionError("condition not met within " + timeout.toSeconds() + " s: " + state.get());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

@@ -219,7 +219,7 @@ class RollingUpgradeNamespaceTest {
     }
 
     private void await(BooleanSupplier condition) {
-        Await.await(() -> h1.state().tasks() + logs(), () -> {
+        Await.await(SwarmHost.TIMEOUT, () -> h1.state().tasks() + logs(), () -> {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             return condition.getAsBoolean();
         });

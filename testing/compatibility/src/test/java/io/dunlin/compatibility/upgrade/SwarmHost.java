@@ -25,7 +25,8 @@ import java.util.Map;
  * {@code overlay-node} run one after the other. All its processes, including tasks, end when the lab is closed.
  */
 final class SwarmHost {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** A start can take over a minute, because the build runs the fleets of the interoperation tests at the same time. */
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final NamespaceLab lab;
     private final Path directory;
@@ -77,7 +78,7 @@ final class SwarmHost {
         command.addAll(program(
                 "run", "--name", name, "--state", directory.resolve("state").toString()));
         var _ = lab.start(name, inside(command).toArray(String[]::new));
-        await(this::log, () -> Files.exists(socket()));
+        await(TIMEOUT, this::log, () -> Files.exists(socket()));
     }
 
     /** Sends a signal to the node, and waits until it has exited. */
