@@ -358,7 +358,7 @@ final class DockerHost implements AutoCloseable {
         return logText("node");
     }
 
-    private String logText(String program) {
+    String logText(String program) {
         try {
             return Files.exists(log(program)) ? Files.readString(log(program)) : "";
         } catch (IOException e) {

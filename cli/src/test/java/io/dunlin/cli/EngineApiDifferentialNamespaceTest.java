@@ -42,6 +42,15 @@ class EngineApiDifferentialNamespaceTest {
         DUNLIN
     }
 
+    /** Thrown if Docker's own daemon stops answering, which says nothing about Dunlin. */
+    private static final class ReferenceLostException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ReferenceLostException(String command, String log) {
+            super("Docker's daemon stopped answering during: " + command + "\n" + log);
+        }
+    }
+
     @TempDir
     private Path directory;
 
@@ -76,7 +85,7 @@ class EngineApiDifferentialNamespaceTest {
         List<List<String>> docker;
         List<List<String>> dunlin;
         try (var threads = Executors.newFixedThreadPool(2)) {
-            Future<List<List<String>>> reference = threads.submit(() -> run(Server.DOCKER, client, script));
+            Future<List<List<String>>> reference = threads.submit(() -> runReference(client, script));
             Future<List<List<String>>> ours = threads.submit(() -> run(Server.DUNLIN, client, script));
             docker = reference.get();
             dunlin = ours.get();
@@ -92,6 +101,17 @@ class EngineApiDifferentialNamespaceTest {
                 .withFailMessage(
                         () -> "Docker (-) and Dunlin (+) differ:\n" + String.join("\n", differences.findings()))
                 .isEmpty();
+    }
+
+    /** Docker 20.10 can exit while it removes a stack on a busy machine, so the reference gets a second attempt. */
+    private List<List<String>> runReference(String client, List<String> script) throws IOException {
+        try {
+            return run(Server.DOCKER, client, script);
+        } catch (ReferenceLostException e) {
+            System.out.println(e.getMessage());
+            Files.move(directory.resolve(Server.DOCKER.name()), directory.resolve("first-attempt"));
+            return run(Server.DOCKER, client, script);
+        }
     }
 
     /** Runs the script on a new host, and returns the transcript of each line that is not a wait. */
@@ -127,6 +147,9 @@ class EngineApiDifferentialNamespaceTest {
                 results.add(EngineApiTranscript.of(result));
                 log.println("$ " + line + "\n" + String.join("\n", results.getLast()));
                 if (server == Server.DOCKER) {
+                    if (result.status() != 0 && host.run("docker", "version").status() != 0) {
+                        throw new ReferenceLostException(line, host.logText("dockerd"));
+                    }
                     // Otherwise a mistyped command would fail in the same way on both hosts, and test nothing.
                     assertThat(result.status() != 0)
                             .as("Docker fails: %s%n%s", line, result.output())
