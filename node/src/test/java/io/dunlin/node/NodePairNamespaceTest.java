@@ -7,9 +7,9 @@ import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.util.Arrays;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -229,18 +229,19 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void aTraceShowsThePathOfAPacket() throws IOException {
-        List<String> lines = Collections.synchronizedList(new ArrayList<>());
+    void aTraceShowsThePathOfAPacket() throws IOException, InterruptedException {
+        var lines = new LinkedBlockingQueue<String>();
         a.trace(2, lines::add);
-        lab.run("w1", "ping", "-c3", "-i0.1", "-w5", "fd00::3").orFail();
-        assertThat(lines).hasSize(2);
-        assertThat(lines.get(0))
-                .contains("eth0")
-                .contains("fd00::2 → fd00::3 ICMPv6")
-                .contains("VTEP 192.168.39.2");
-        assertThat(lines.get(1))
-                .contains("underlay 192.168.39.2")
-                .contains("VNI 4096")
-                .contains("endpoint on eth0");
+        lab.run("w1", "ping", "-c1", "-W5", "fd00::3").orFail();
+
+        // A line is written after its packet is sent, so the worker that receives the reply may write first.
+        assertThat(Arrays.asList(lines.poll(10, TimeUnit.SECONDS), lines.poll(10, TimeUnit.SECONDS)))
+                .satisfiesExactlyInAnyOrder(
+                        request ->
+                                assertThat(request).contains("eth0", "fd00::2 → fd00::3 ICMPv6", "VTEP 192.168.39.2"),
+                        reply -> assertThat(reply).contains("underlay 192.168.39.2", "VNI 4096", "endpoint on eth0"));
+
+        lab.run("w1", "ping", "-c2", "-i0.1", "-w5", "fd00::3").orFail();
+        assertThat(lines).isEmpty();
     }
 }
