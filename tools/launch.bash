@@ -46,7 +46,7 @@ find_jdk() {
 }
 
 require_maven() {
-    command -v mvn >/dev/null || fail "the build needs Maven 3.8 or newer, and mvn is not in PATH: apt-get install maven"
+    command -v mvn >/dev/null || fail "the build needs Maven 3.8 or newer, and mvn is not in PATH: install the package maven"
 }
 
 # A hook that the caller may redefine.
