@@ -9,7 +9,8 @@ import java.util.List;
  * @param operations the number of operations that the iteration completed
  */
 record Allocation(double bytesPerOperation, long operations) {
-    private static final double NEGLIGIBLE_BYTES_PER_OPERATION = 0.5;
+    /** This is less than one object for a batch of 64 packets. */
+    private static final double NEGLIGIBLE_BYTES_PER_OPERATION = 0.2;
 
     /**
      * An upper bound on the bytes that JMH itself allocates per iteration. The profiler attributes these bytes to the
@@ -19,11 +20,11 @@ record Allocation(double bytesPerOperation, long operations) {
     private static final double HARNESS_BYTES = 16_384;
 
     /**
-     * Returns whether a benchmark allocates for its operations, which shows in more than one iteration. The profiler
-     * also counts what the JVM allocates only once, and on a busy machine that can happen after the warm-up.
+     * Returns whether a benchmark allocates for its operations, which shows in most iterations. The profiler also
+     * counts the tear-down, and what the JVM allocates only once, which can happen after the warm-up.
      */
     static boolean recursIn(List<Allocation> iterations) {
-        return iterations.stream().filter(each -> !each.isNegligible()).count() > 1;
+        return iterations.stream().filter(each -> !each.isNegligible()).count() > iterations.size() / 2;
     }
 
     /** Both comparisons are false for NaN, so an iteration that was not measured counts as allocating. */

@@ -21,13 +21,14 @@ record Arguments(
         RunLength runLength, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean showsHelp) {
     static final String HELP = """
             benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [REGEX]...
-            Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly.
+            Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly, or if the
+            hot loop is much slower than at the commit that last changed benchmarks/baseline.txt.
 
-              --short            one fork and a few short iterations, as a smoke test for CI (default)
+              --short            one fork and a few short iterations, as in CI (default)
               --long             five forks and longer iterations, for reliable results
               --json FILE        write JMH's results to FILE (default: benchmarks/target/results.json)
               --jvm ARGUMENT     pass ARGUMENT to the forked JVMs, such as --jvm -XX:+UseParallelGC
-              REGEX              run only benchmarks whose name matches, such as ForwardingTable or Path.*outbound
+              REGEX              run only benchmarks whose name matches, such as HotLoop or Path.*outbound
             """;
 
     /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
@@ -37,6 +38,8 @@ record Arguments(
          * meaningless.
          */
         SHORT(1, 3, 200, 2, 200),
+        /** Replaces {@link #SHORT} for a benchmark that is compared with the baseline, whose time matters. */
+        COMPARISON(1, 20, 10, 13, 40),
         LONG(5, 3, 1000, 5, 1000);
 
         final int forks;

@@ -1,42 +1,50 @@
 package io.dunlin.benchmarks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import org.openjdk.jmh.profile.GCProfiler;
+import java.util.Map;
+import java.util.Optional;
+import org.openjdk.jmh.results.RunResult;
+import org.openjdk.jmh.results.format.ResultFormatFactory;
 import org.openjdk.jmh.results.format.ResultFormatType;
-import org.openjdk.jmh.runner.NoBenchmarksException;
-import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * The entry point of {@code benchmarks/run}. Runs JMH with the allocation profiler, prints the results as a table, and
- * reports failures in the exit status.
+ * The entry point of {@code benchmarks/run}, which reports failures in its exit status. For each selected case:
+ * <ol>
+ *   <li>{@link Jmh} measures this build, and then the {@link Baseline} if the case is {@link ComparedWithBaseline}.
+ *   <li>{@link ResultTable} prints a row.
+ *   <li>{@link Slowdown} repeats both steps while this build seems much slower.
+ *   <li>{@link Allocation} checks that the case allocates nothing, unless it {@link MayAllocate}.
+ * </ol>
  */
 public final class Suite {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
 
-    /**
-     * The options for the forked JVMs. They match those of the node launcher, with a heap large enough for a
-     * million-entry table.
-     */
-    private static final List<String> JVM = List.of(
-            "--sun-misc-unsafe-memory-access=allow", // Required by JMH.
-            "-Xms512m",
-            "-Xmx512m",
-            "-XX:+UseSerialGC",
-            "-XX:-UsePerfData",
-            "--enable-native-access=ALL-UNNAMED");
+    private final Jmh jmh;
+    private final ResultTable table;
+    private final Map<Case, Measurement> latest = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
 
-    private Suite() {}
+    private Suite(Jmh jmh, ResultTable table) {
+        this.jmh = jmh;
+        this.table = table;
+    }
 
-    public static void main(String... args) {
+    public static void main(String... args) throws InterruptedException {
         System.exit(run(args));
     }
 
-    static int run(String... args) {
+    private static int run(String... args) throws InterruptedException {
         Arguments arguments;
         try {
             arguments = Arguments.of(args);
@@ -48,49 +56,88 @@ public final class Suite {
             System.out.print(Arguments.HELP);
             return 0;
         }
-        return measure(arguments);
-    }
-
-    private static int measure(Arguments arguments) {
-        var table = new ResultTable(System.out);
-        try {
-            var _ = new Runner(options(arguments).build(), table).run();
-        } catch (NoBenchmarksException _) {
-            System.err.println("benchmarks/run: no benchmark matches " + String.join(" or ", arguments.benchmarks()));
+        var jmh = new Jmh(arguments);
+        List<Case> cases = jmh.cases();
+        if (cases.isEmpty()) {
+            report("no benchmark matches " + String.join(" or ", arguments.benchmarks()));
             return BAD_ARGUMENTS;
-        } catch (RunnerException e) {
-            System.err.println(table.unfinished());
-            System.err.println("benchmarks/run: " + e.getMessage());
-            return FAILED;
         }
-        if (!table.allocating().isEmpty()) {
-            System.err.println("benchmarks/run: unexpected allocation in: " + String.join(", ", table.allocating()));
-            return FAILED;
+        var suite = new Suite(jmh, new ResultTable(System.out, cases));
+        try {
+            suite.measure(cases);
+        } catch (RunnerException | IOException e) {
+            suite.failures.add(String.valueOf(e.getMessage()));
         }
-        return 0;
+        suite.checkAllocation();
+        if (arguments.json() != null) {
+            suite.write(arguments.json());
+        }
+        suite.failures.forEach(Suite::report);
+        return suite.failures.isEmpty() ? 0 : FAILED;
     }
 
-    private static ChainedOptionsBuilder options(Arguments arguments) {
-        Arguments.RunLength form = arguments.runLength();
-        ChainedOptionsBuilder options = new OptionsBuilder()
-                .shouldFailOnError(true)
-                .addProfiler(GCProfiler.class)
-                .jvmArgs(JVM.toArray(String[]::new))
-                .jvmArgsAppend(arguments.jvm().toArray(String[]::new))
-                .param(EspBenchmark.ENGINE, EspBenchmark.engines())
-                .forks(form.forks)
-                .warmupIterations(form.warmups)
-                .warmupTime(TimeValue.milliseconds(form.warmupMillis))
-                .measurementIterations(form.iterations)
-                .measurementTime(TimeValue.milliseconds(form.iterationMillis));
-        if (form == Arguments.RunLength.SHORT && arguments.benchmarks().isEmpty()) {
-            // The pools may allocate, so their other combinations would add two minutes and no check.
-            options.param("percent", "99").param("policy", "NEXT_FIT");
+    private void measure(List<Case> cases) throws RunnerException, IOException, InterruptedException {
+        boolean needsBaseline = cases.stream().anyMatch(Case::isCompared);
+        Optional<Path> baseline = needsBaseline ? Baseline.build() : Optional.empty();
+        table.printHeader();
+        for (Case each : cases) {
+            if (!each.isCompared() || baseline.isEmpty()) {
+                table.printRow(each, measure(each), Double.NaN);
+            } else if (!failures.isEmpty()) {
+                var _ = compare(each, baseline.get()); // The run has failed, so further rounds would only delay it.
+            } else if (Slowdown.persists(() -> compare(each, baseline.get()))) {
+                failures.add(each + " took more than " + Slowdown.LIMIT + " times as long as the baseline in all "
+                        + Slowdown.ROUNDS + " rounds; if that is intended, see benchmarks/baseline.txt");
+            }
         }
-        if (arguments.json() != null) {
-            options.resultFormat(ResultFormatType.JSON).result(arguments.json().toString());
+        if (needsBaseline && baseline.isEmpty()) {
+            report("there is no baseline, so the run has not checked for a slowdown");
         }
-        arguments.benchmarks().forEach(options::include);
-        return options;
+    }
+
+    private Measurement measure(Case measured) throws RunnerException {
+        Measurement measurement = jmh.measure(measured);
+        latest.put(measured, measurement);
+        return measurement;
+    }
+
+    /** Runs one round, and returns this build's time divided by the baseline's. */
+    private double compare(Case measured, Path baseline) throws RunnerException {
+        Measurement current = measure(measured);
+        try {
+            double baselineNanos = jmh.measure(measured, baseline).nanos();
+            table.printRow(measured, current, baselineNanos);
+            return current.nanos() / baselineNanos;
+        } catch (RunnerException e) {
+            throw new RunnerException(
+                    e.getMessage()
+                            + "\nThis failure is in the baseline; if the case is new, see benchmarks/baseline.txt",
+                    e);
+        }
+    }
+
+    private void checkAllocation() {
+        latest.forEach((measured, measurement) -> {
+            if (measurement.allocates() && !measured.mayAllocate()) {
+                failures.add("unexpected allocation in: " + measured);
+            }
+        });
+    }
+
+    private void write(Path file) {
+        List<RunResult> results =
+                latest.values().stream().map(Measurement::result).toList();
+        var json = new ByteArrayOutputStream();
+        ResultFormatFactory.getInstance(ResultFormatType.JSON, new PrintStream(json, true, UTF_8))
+                .writeOut(results);
+        try {
+            Files.write(file, json.toByteArray());
+        } catch (IOException e) {
+            failures.add("cannot write " + file + ": " + e);
+        }
+    }
+
+    private static void report(String message) {
+        System.err.println("benchmarks/run: " + message);
     }
 }

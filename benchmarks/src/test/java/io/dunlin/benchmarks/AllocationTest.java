@@ -22,7 +22,20 @@ class AllocationTest {
     }
 
     @Test
-    void findsAnAllocationInTwoIterations() {
+    void ignoresTheTearDownBesideALateInitialization() {
+        var once = new Allocation(5, 25_000);
+        assertThat(Allocation.recursIn(List.of(ONLY_THE_HARNESS, once, ONLY_THE_HARNESS, ONLY_THE_HARNESS, once)))
+                .isFalse();
+    }
+
+    @Test
+    void findsOneObjectPerBatch() {
+        var perBatch = new Allocation(16.0 / 64, 200_000);
+        assertThat(Allocation.recursIn(List.of(perBatch, perBatch))).isTrue();
+    }
+
+    @Test
+    void findsAnAllocationInMostIterations() {
         assertThat(Allocation.recursIn(List.of(ONE_OBJECT_PER_OPERATION, ONLY_THE_HARNESS, ONE_OBJECT_PER_OPERATION)))
                 .isTrue();
     }

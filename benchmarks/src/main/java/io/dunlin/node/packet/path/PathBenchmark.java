@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.benchmarks.ComparedWithBaseline;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
@@ -30,6 +31,7 @@ import org.openjdk.jmh.annotations.TearDown;
  * 1,000-byte UDP packets between a local and a remote endpoint, processed singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long PathBenchmark}</pre>
  */
+@ComparedWithBaseline
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

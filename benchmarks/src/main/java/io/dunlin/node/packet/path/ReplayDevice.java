@@ -1,8 +1,8 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.benchmarks.AlwaysReady;
 import io.dunlin.benchmarks.Batches;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
@@ -10,7 +10,7 @@ import io.dunlin.vxlan.packet.PacketBatch;
  * are copied into the batch only once, which works because the data path does not modify them. The benchmark therefore
  * measures the data path and not the copying. The device must always be used with the same batch.
  */
-final class ReplayDevice implements PacketDevice {
+final class ReplayDevice extends AlwaysReady implements PacketDevice {
     private static final int TCP_CHECKSUM = 16;
 
     private final byte[] packet;
@@ -41,19 +41,6 @@ final class ReplayDevice implements PacketDevice {
     public String name() {
         return "replay";
     }
-
-    @Override
-    public int descriptor() {
-        return NO_DESCRIPTOR;
-    }
-
-    @Override
-    public boolean isReady() {
-        return true;
-    }
-
-    @Override
-    public void signalTo(Signal signal) {}
 
     @Override
     public int receive(PacketBatch batch) {

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.vxlan.io.Signal;
+import io.dunlin.benchmarks.AlwaysReady;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
  * A fake UDP socket that receives the same datagrams repeatedly and discards everything sent to it, like
  * {@link ReplayDevice}. It simulates UDP GRO by returning several datagrams per receive call.
  */
-final class ReplaySocket implements UdpBatchSocket {
+final class ReplaySocket extends AlwaysReady implements UdpBatchSocket {
     /**
      * The number of leading bytes to restore on each receive call. They must be restored because GRO coalescing
      * modifies the first datagram's headers in place.
@@ -45,19 +45,6 @@ final class ReplaySocket implements UdpBatchSocket {
     public String kind() {
         return "replay";
     }
-
-    @Override
-    public int descriptor() {
-        return NO_DESCRIPTOR;
-    }
-
-    @Override
-    public boolean isReady() {
-        return true;
-    }
-
-    @Override
-    public void signalTo(Signal signal) {}
 
     @Override
     public int receive(PacketBatch batch) {

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.benchmarks.AlwaysReady;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.Service;
@@ -12,7 +13,6 @@ import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
@@ -184,26 +184,13 @@ public class ServedPathBenchmark {
     }
 
     /** A fake packet device that generates the packets of all clients. */
-    private final class Clients implements PacketDevice {
+    private final class Clients extends AlwaysReady implements PacketDevice {
         private byte[][] packets = {};
 
         @Override
         public String name() {
             return "clients";
         }
-
-        @Override
-        public int descriptor() {
-            return NO_DESCRIPTOR;
-        }
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void signalTo(Signal signal) {}
 
         @Override
         public int receive(PacketBatch batch) {
@@ -236,7 +223,7 @@ public class ServedPathBenchmark {
     }
 
     /** A fake UDP socket that generates the backend's replies. */
-    private final class Backends implements UdpBatchSocket {
+    private final class Backends extends AlwaysReady implements UdpBatchSocket {
         private byte[][] datagrams = {};
 
         @Override
@@ -248,19 +235,6 @@ public class ServedPathBenchmark {
         public String kind() {
             return "backends";
         }
-
-        @Override
-        public int descriptor() {
-            return NO_DESCRIPTOR;
-        }
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void signalTo(Signal signal) {}
 
         @Override
         public int receive(PacketBatch batch) {

@@ -1,0 +1,126 @@
+package io.dunlin.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dunlin.benchmarks.Arguments.RunLength;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.openjdk.jmh.profile.GCProfiler;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.BenchmarkListEntry;
+import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.format.OutputFormat;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
+import org.openjdk.jmh.runner.options.Options;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.runner.options.VerboseMode;
+
+/** Lists the selected cases, and runs them one at a time in forked JVMs, with the allocation profiler. */
+final class Jmh {
+    private static final String CLASS_PATH = "java.class.path";
+
+    /**
+     * The options for the forked JVMs. They match those of the node launcher, with a heap large enough for a
+     * million-entry table.
+     */
+    private static final List<String> JVM = List.of(
+            "--sun-misc-unsafe-memory-access=allow", // Required by JMH.
+            "-Xms512m",
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            "--enable-native-access=ALL-UNNAMED");
+
+    private final Arguments arguments;
+
+    Jmh(Arguments arguments) {
+        this.arguments = arguments;
+    }
+
+    List<Case> cases() {
+        Map<String, String[]> chosen = chosenParameters();
+        OutputFormat silent = OutputFormatFactory.createFormatInstance(System.err, VerboseMode.SILENT);
+        var cases = new ArrayList<Case>();
+        for (BenchmarkListEntry each : BenchmarkList.defaultList().find(silent, arguments.benchmarks(), List.of())) {
+            var values = new HashMap<>(each.getParams().orElse(Map.of()));
+            values.replaceAll(chosen::getOrDefault);
+            cases.addAll(Case.combinations(each.getUsername(), values));
+        }
+        return cases;
+    }
+
+    /** Returns the values that replace those in the benchmarks' annotations. */
+    private Map<String, String[]> chosenParameters() {
+        String[] engines = EspBenchmark.engines();
+        var chosen = new HashMap<String, String[]>();
+        chosen.put(EspBenchmark.ENGINE, engines);
+        if (!List.of(engines).contains("openssl")) {
+            chosen.put("cipher", new String[] {engines[0]});
+        }
+        if (arguments.runLength() == RunLength.SHORT && arguments.benchmarks().isEmpty()) {
+            // The pools may allocate, so their other combinations would add two minutes and no check.
+            chosen.put("percent", new String[] {"99"});
+            chosen.put("policy", new String[] {"NEXT_FIT"});
+        }
+        return chosen;
+    }
+
+    /**
+     * Measures this build.
+     *
+     * @throws RunnerException if the benchmark fails, with JMH's output in its message
+     */
+    Measurement measure(Case measured) throws RunnerException {
+        var output = new ByteArrayOutputStream();
+        OutputFormat format =
+                OutputFormatFactory.createFormatInstance(new PrintStream(output, true, UTF_8), VerboseMode.NORMAL);
+        try {
+            return new Measurement(new Runner(options(measured), format).runSingle());
+        } catch (RunnerException e) {
+            throw new RunnerException(measured + " failed: " + e.getMessage() + "\n" + output.toString(UTF_8), e);
+        }
+    }
+
+    /** Measures the benchmark of the same name in another build's jar. */
+    Measurement measure(Case measured, Path jar) throws RunnerException {
+        // JMH has no option for the class path of a fork, and reads this property each time that it starts one.
+        String own = System.setProperty(CLASS_PATH, jar.toString());
+        try {
+            return measure(measured);
+        } finally {
+            System.setProperty(CLASS_PATH, own);
+        }
+    }
+
+    private Options options(Case measured) {
+        RunLength length = arguments.runLength();
+        var jvm = new ArrayList<>(JVM);
+        if (length == RunLength.SHORT && measured.isCompared()) {
+            length = RunLength.COMPARISON;
+            // The benchmark waits for the compilers, so that a slow or busy machine prolongs the warm-up.
+            jvm.add("-Xbatch");
+        }
+        jvm.addAll(arguments.jvm());
+        ChainedOptionsBuilder options = new OptionsBuilder()
+                .include("^" + Pattern.quote(measured.benchmark()) + "$")
+                .shouldFailOnError(true)
+                .addProfiler(GCProfiler.class)
+                .jvmArgs(jvm.toArray(String[]::new))
+                .forks(length.forks)
+                .warmupIterations(length.warmups)
+                .warmupTime(TimeValue.milliseconds(length.warmupMillis))
+                .measurementIterations(length.iterations)
+                .measurementTime(TimeValue.milliseconds(length.iterationMillis));
+        measured.parameters().forEach(options::param);
+        return options.build();
+    }
+}

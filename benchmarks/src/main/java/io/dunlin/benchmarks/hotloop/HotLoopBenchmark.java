@@ -1,0 +1,128 @@
+package io.dunlin.benchmarks.hotloop;
+
+import io.dunlin.benchmarks.ComparedWithBaseline;
+import io.dunlin.benchmarks.MayAllocate;
+import io.dunlin.ipsec.aead.AeadEngines;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Threads;
+import org.openjdk.jmh.infra.ThreadParams;
+
+/**
+ * Measures the whole loop, in nanoseconds per packet on the wire. With two threads, the result is the time that a packet
+ * takes on each of them, so it equals that of one thread if the loop scales perfectly.
+ * <pre>{@code benchmarks/run HotLoop}</pre>
+ */
+@ComparedWithBaseline
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@OperationsPerInvocation(Traffic.PACKETS)
+public class HotLoopBenchmark {
+    /** The node, which all threads share. */
+    @State(Scope.Benchmark)
+    public static class Shared {
+        @Param
+        private Traffic traffic;
+
+        /** {@code benchmarks/lab/hot-loop} also measures the other values. */
+        @Param("VXLAN_VIP_ESP")
+        private Stages stages;
+
+        @Param("openssl")
+        private String cipher;
+
+        private LoopNode node;
+
+        @Setup
+        public void build() {
+            node = new LoopNode(stages, AeadEngines.load(cipher));
+        }
+    }
+
+    /** The worker of one thread. */
+    @State(Scope.Thread)
+    public abstract static class Own {
+        /** The compilers count calls, so a warm-up of a fixed duration would end too early on a slow machine. */
+        private static final int WARM_UP_BATCHES = 10_000;
+
+        LoopWorker worker;
+
+        @Setup
+        public void build(Shared shared, ThreadParams thread) throws IOException {
+            worker = new LoopWorker(shared.node, thread.getThreadIndex(), shared.traffic);
+            for (int i = 0; i < WARM_UP_BATCHES; i++) {
+                runBatch();
+            }
+        }
+
+        abstract void runBatch() throws IOException;
+
+        @TearDown
+        public void verifyAndClose() {
+            worker.verify();
+            worker.close();
+        }
+    }
+
+    /** A worker for which requests are waiting. */
+    @State(Scope.Thread)
+    public static class Sending extends Own {
+        @Override
+        void runBatch() throws IOException {
+            worker.send();
+        }
+    }
+
+    /** A worker for which replies are waiting. */
+    @State(Scope.Thread)
+    public static class Receiving extends Own {
+        @Override
+        void runBatch() throws IOException {
+            prepareReplies();
+            worker.receive();
+        }
+
+        /** JMH reads the clock twice to exclude this, which adds about a nanosecond to each packet. */
+        @Setup(Level.Invocation)
+        public void prepareReplies() {
+            worker.prepareReplies();
+        }
+    }
+
+    @Benchmark
+    @MayAllocate(with = "cipher=jdk")
+    public int outbound(Sending own) throws IOException {
+        return own.worker.send();
+    }
+
+    @Benchmark
+    @MayAllocate(with = "cipher=jdk")
+    public int inbound(Receiving own) throws IOException {
+        return own.worker.receive();
+    }
+
+    @Benchmark
+    @Threads(2)
+    @MayAllocate(with = "cipher=jdk")
+    public int outboundTwoThreads(Sending own) throws IOException {
+        return own.worker.send();
+    }
+
+    @Benchmark
+    @Threads(2)
+    @MayAllocate(with = "cipher=jdk")
+    public int inboundTwoThreads(Receiving own) throws IOException {
+        return own.worker.receive();
+    }
+}

@@ -1,0 +1,46 @@
+package io.dunlin.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.openjdk.jmh.runner.RunnerException;
+
+class JmhTest {
+    private final Jmh jmh = new Jmh(Arguments.of("HotLoop"));
+
+    @Test
+    void comparesBothDirectionsForThreeKindsOfTrafficOnOneAndTwoThreads() {
+        assertThat(jmh.cases()).filteredOn(Case::isCompared).hasSize(2 * 3 * 2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void selectsEveryBenchmarkIfNoneIsNamed() {
+        assertThat(new Jmh(Arguments.of()).cases())
+                .containsAll(jmh.cases())
+                .hasSizeGreaterThan(jmh.cases().size());
+    }
+
+    @Test
+    void theHotLoopMayAllocateOnlyWithTheCipherOfTheJdk() {
+        List<Case> cases = Case.combinations(
+                jmh.cases().getFirst().benchmark(), Map.of("cipher", new String[] {"openssl", "jdk"}));
+
+        assertThat(cases).map(Case::mayAllocate).containsExactly(false, true);
+    }
+
+    /** If JMH ignored the jar, this build would be compared with itself, and no slowdown would ever fail. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the baseline is built only on Linux")
+    void aForkOfAnotherBuildDoesNotSeeThisOne(@TempDir Path empty) {
+        assertThatThrownBy(() -> jmh.measure(jmh.cases().getFirst(), empty))
+                .isInstanceOf(RunnerException.class)
+                .hasMessageContaining("ClassNotFoundException");
+    }
+}
